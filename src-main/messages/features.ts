@@ -173,14 +173,6 @@ export const featuresMessage = defineMessages('features', {
   unknownNode: { en: 'node {name} does not exist', zh: '节点 {name} 不存在' },
 
   // services/raft/scenarios
-  scenarioQuota: {
-    en: "this scenario fills the store, which would take too long with this cluster's quota",
-    zh: '此场景会写满存储，以该集群的配额耗时过长',
-  },
-  scenarioQuotaHint: {
-    en: 'Create a local cluster with a quota of {n} MiB or less.',
-    zh: '请创建配额不超过 {n} MiB 的本地集群。',
-  },
   noFaultInjection: {
     en: 'these nodes do not support fault injection',
     zh: '这些节点不支持故障注入',
@@ -213,7 +205,6 @@ export const featuresMessage = defineMessages('features', {
     en: 'the scenario would delete {key}; move your keys out of {prefix} first',
     zh: '该场景会删除 {key}；请先将你的键移出 {prefix}',
   },
-  quotaNotReached: { en: 'the writes did not reach the quota', zh: '写入未达到配额' },
   membersNotResponded: { en: 'the members have not responded yet', zh: '成员尚未响应' },
 
   // services/storage

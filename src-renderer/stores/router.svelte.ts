@@ -28,22 +28,8 @@ export function parseRoute(hash: string, views: readonly string[]): Route {
   const [, clusterId, view = '', query] = match ?? [];
   if (clusterId === undefined) return { kind: 'home' };
   const params = Object.fromEntries(new URLSearchParams(query ?? ''));
-  const moved = historyParams(view, params);
-  if (moved !== null) return { kind: 'cluster', clusterId, view: 'history', params: moved };
-  // Other names lead to the overview. That includes `members`, which saved links may still use.
+  // Other names lead to the overview. That includes `members`, which an early release may have saved as the last route.
   return { kind: 'cluster', clusterId, view: views.includes(view) ? view : 'overview', params };
-}
-
-/** Translates a saved link to Changes, Deleted keys or Operations. Returns null for other routes. */
-function historyParams(view: string, params: ViewParams): ViewParams | null {
-  const { panel, mode, only, ...rest } = params;
-  if (view === 'keys' && panel === 'operations') return { only: 'own' };
-  if (view === 'keys' && panel === 'trash') {
-    return { only: 'deletions', prefix: params.prefix ?? params.search ?? '' };
-  }
-  const isChangesLink = (params.since ?? params.prefix ?? params.key) !== undefined && !params.to;
-  if (view !== 'diff' || (mode === undefined ? !isChangesLink : mode !== 'changes')) return null;
-  return only === 'left' ? { ...rest, only: 'deletions' } : rest;
 }
 
 export function formatRoute(route: Route): string {

@@ -121,14 +121,3 @@ describe('Router', () => {
     expect(host.location.hash).toBe('#/c/dev/watch');
   });
 });
-
-it.each([
-  ['diff?since=42&prefix=a', 'history?since=42&prefix=a'],
-  ['diff?mode=changes&only=left', 'history?only=deletions'],
-  ['keys?panel=trash&search=a', 'history?only=deletions&prefix=a'],
-  ['keys?panel=operations&key=a', 'history?only=own'],
-  ['diff?mode=compare&prefix=a', 'diff?mode=compare&prefix=a'],
-  ['keys?panel=txn', 'keys?panel=txn'],
-])('opens the saved link %s as %s', (saved, current) => {
-  expect(formatRoute(parseRoute(`#/c/dev/${saved}`, VIEWS))).toBe(`#/c/dev/${current}`);
-});

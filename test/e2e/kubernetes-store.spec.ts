@@ -191,7 +191,7 @@ test('a saved connection is offered read-only once, warns about writes and recov
   await expect(warning).toBeVisible();
   await page.keyboard.press('Escape');
 
-  await show('keys?panel=trash');
+  await show('history?only=deletions');
   await id('history-entry').click();
   await expectManifest('migrate');
   await id('history-revert').click();
@@ -205,14 +205,14 @@ test('a saved connection is offered read-only once, warns about writes and recov
   await id('txn-key').last().fill('/registry/a');
   await expect(warning).toBeVisible();
 
-  await show('diff?since=oldest');
+  await show('history?since=oldest');
   await page.reload();
   await expect(id('nav-kubernetes')).toBeVisible();
   await expect(id('read-only-offer')).toHaveCount(0);
   await expect(id('history-entry').first()).toContainText('migrate');
   await screenshots(page, 'kubernetes-changes');
   const revision = (await etcd.range({ key: Buffer.from('a') })).header?.revision ?? 0;
-  await show(`diff?since=${revision - 1}`);
+  await show(`history?since=${revision - 1}`);
   await expect(id('history-entry')).toHaveCount(1);
   await id('history-compare-period').click();
   await expect(id('diff-row')).toHaveCount(1);

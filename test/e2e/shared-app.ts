@@ -3,16 +3,29 @@ import { join } from 'node:path';
 import { expect } from '@playwright/test';
 import { SHARED_WORKSPACE } from '#contract/app/shared.ts';
 import { connectToApp } from '#hosts/control/client.ts';
+import { EtcdConnection } from '#remote/connection.ts';
 import { ClusterRegistry } from '#supervisor/registry.ts';
 import { freeBasePort, removeDir, tempDir } from '../support/cluster.ts';
 import { closeChromium, launchApp, openInBrowser, type RunningApp, serve } from './hosts.ts';
 
 const dev = { clusterId: 'dev' };
 /** As both the start and the end of a range, this selects all keys. */
-const ZERO = new Uint8Array(1);
+const ZERO = Buffer.alloc(1);
+const DELETE_TIMEOUT_MS = 30_000;
 
 /** Long enough that a node starved of CPU does not start an election, and short enough to wait for a failover. */
 const TIMING = { heartbeatMs: 100, electionMs: 2_000 };
+
+/** Returns the revision of the deletion. */
+async function deleteAllKeys(endpoints: string[]): Promise<number> {
+  const etcd = new EtcdConnection(endpoints, { timeoutMs: DELETE_TIMEOUT_MS });
+  try {
+    const { header } = await etcd.deleteRange({ key: ZERO, rangeEnd: ZERO });
+    return header?.revision ?? 0;
+  } finally {
+    etcd.dispose();
+  }
+}
 
 /** Creates `dev` as the first run would, but with a long election timeout. */
 export async function createDev(dataDir: string): Promise<void> {
@@ -123,7 +136,11 @@ export class SharedApp {
       app.confirm = 'dev';
       await app.call('clusters.unguard', dev);
       await app.call('clusters.start', dev);
-      await app.follow('cluster.overview', dev, ({ cluster }) => cluster.health === 'healthy');
+      let endpoints: string[] = [];
+      await app.follow('cluster.overview', dev, ({ cluster, nodes }) => {
+        endpoints = nodes.map(({ clientUrl }) => clientUrl);
+        return cluster.health === 'healthy';
+      });
       // The overview has its own connections. The other connections may take longer to be ready after a start.
       await expect(() => app.call('keys.count', { ...dev, key: ZERO })).toPass();
       await app.follow('leases.follow', dev, async ({ added }) => {
@@ -137,11 +154,7 @@ export class SharedApp {
       });
       // Create a new revision to compact to, because the latest one may already be compacted.
       await app.call('keys.put', { ...dev, key: ZERO, value: ZERO });
-      const { revision } = await app.call('keys.deleteRange', {
-        ...dev,
-        key: ZERO,
-        rangeEnd: ZERO,
-      });
+      const revision = await deleteAllKeys(endpoints);
       await app.call('clients.clear', dev);
       await app.call('storage.compact', { ...dev, revision, physical: false });
     } finally {

@@ -87,10 +87,14 @@ test(
 test(
   'Leases shows current data on return, and Back steps through its places',
   inFull,
-  async ({ page, dataDir, etcd3, target: { client } }) => {
-    const app = await connectToApp(dataDir);
-    await app?.call('keys.addSamples', { clusterId: 'dev' });
-    app?.close();
+  async ({ page, etcd3, target: { client } }) => {
+    const grant = () => etcd3.lease(3_600, { autoKeepAlive: false });
+    const [services, deploy] = [grant(), grant()];
+    for (const name of ['checkout/10.0.3.17:8080', 'checkout/10.0.3.18:8080', 'search/10.0.5.21']) {
+      await services.put(`/services/${name}`).value('{}');
+    }
+    const holder = BigInt(await deploy.grant()).toString(16);
+    await deploy.put(`/locks/deploy/${holder}`).value('');
     await client.grant(600);
     const rows = page.getByTestId('lease-row');
     await goTo(page, 'leases');

@@ -118,7 +118,7 @@ async function importsAndUndoes(scene: Scene): Promise<void> {
   const items = await scene.gather('keys.export', { scope: scope('file/'), format: 'jsonl' });
   expect(items.at(-1)).toEqual({ kind: 'done', keys: 2 });
   const file = items.map((item) => (item.kind === 'chunk' ? item.text : '')).join('');
-  await scene.call('keys.deleteRange', below('file/'));
+  await scene.deleteAll('file/');
   const { id } = await scene.call('keys.importOpen', { format: 'jsonl' });
   await scene.call('keys.importChunk', { id, bytes: bytes(file) });
   const checked = await scene.last('keys.importCheck', { id, overwrite: false });
@@ -153,8 +153,6 @@ async function scansDuringWrites(scene: Scene): Promise<void> {
       expect(await found()).toBe(count);
       const exported = { scope: scope('all/'), format: 'jsonl' } as const;
       expect(await scene.last('keys.export', exported)).toEqual({ kind: 'done', keys: count });
-      const space = await scene.last('storage.space', where);
-      expect(space).toMatchObject({ keys: count, isDone: true, isMixed: false });
     }
   } finally {
     isBusy = false;
@@ -208,7 +206,7 @@ async function mayBeClosed(scene: Scene): Promise<void> {
   }
   expect(await scene.last('keys.importCheck', check)).toMatchObject({ changes: LARGE_KEYS });
   expect(scene.members.map((member) => member.hasEnded)).not.toContain(true);
-  await scene.call('keys.deleteRange', below('large/'));
+  await scene.deleteAll('large/');
 }
 
 export const KEY_CHECKS: readonly Check[] = [

@@ -117,6 +117,12 @@ export class Scene {
     return this.call('keys.get', { key: bytes(ROOT + key) });
   }
 
+  /** Deletes the keys under a prefix, of which there may be at most 1,000. */
+  async deleteAll(prefix: string): Promise<void> {
+    const { rows } = await this.call('keys.list', { prefix: bytes(ROOT + prefix), limit: 1_000 });
+    await this.call('keys.delete', { keys: rows.map(({ key }) => Buffer.from(key)) });
+  }
+
   /** Returns the keys and values under a prefix. */
   async contents(prefix: string): Promise<Record<string, string>> {
     const { rows } = await this.call('keys.list', { prefix: bytes(ROOT + prefix), limit: 1_000 });

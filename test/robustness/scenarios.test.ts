@@ -18,8 +18,6 @@ import { ChildProcessLauncher, type Launcher, type LaunchSpec } from '#superviso
 import { NODE_MAIN, removeDir, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
-const QUOTA_BYTES = 32 * 1024 * 1024;
-
 /** Launches the built node instead of its sources. */
 class BuiltNodes implements Launcher {
   readonly pids: number[] = [];
@@ -49,7 +47,7 @@ beforeAll(async () => {
   app = await createApp({ ...options(dataDir), launcher });
   client = new TestClient(app);
   const basePort = await freeBasePort(6);
-  const made = { name: 'stage', nodes: 3, basePort, quotaBytes: QUOTA_BYTES } as const;
+  const made = { name: 'stage', nodes: 3, basePort } as const;
   clusterId = (await client.call('clusters.createLocal', made)).id;
 });
 
@@ -96,9 +94,28 @@ test('a partitioned member serves only serializable reads', inFull, async () => 
   await client.call('faults.heal', { clusterId });
 });
 
+/** Opens a scenario, and continues it after each step until `isReached` is true. */
+async function playUntil(
+  from: TestClient,
+  input: { clusterId: string; scenario: string },
+  isReached: (progress: ScenarioProgress) => boolean,
+) {
+  const stream = from.open('scenarios.play', input);
+  const advance = async () => {
+    if (stream.ends.length > 0 || stream.items.some(isReached)) return true;
+    const after = stream.items.at(-1)?.waitsAfter ?? null;
+    if (after !== null) await from.call('scenarios.next', { clusterId: input.clusterId, after });
+    return false;
+  };
+  await until(`${input.scenario} advances`, advance, 240_000);
+  return stream;
+}
+
+const hasLostQuorum = ({ steps }: ScenarioProgress) =>
+  steps[2]?.state === 'watching' || steps[2]?.state === 'seen';
+
 async function play(scenario: string, id = clusterId): Promise<ScenarioProgress> {
-  const stream = client.open('scenarios.play', { clusterId: id, scenario });
-  await until(`${scenario} ends`, async () => stream.ends.length > 0 || undefined, 240_000);
+  const stream = await playUntil(client, { clusterId: id, scenario }, () => false);
   expect(stream.ends[0]).toBeUndefined();
   return stream.items.at(-1) as ScenarioProgress;
 }
@@ -117,8 +134,12 @@ async function playEdited(scenario: Scenario): Promise<ScenarioProgress | undefi
   const service = new ScenarioService(async () => [scenario], times);
   const reports: ScenarioProgress[] = [];
   await new Promise<void>((end) => {
-    const sink = { push: (progress: ScenarioProgress) => void reports.push(progress), end };
-    void service.play(app.clusters.get(clusterId), { scenario: scenario.id, pauseMs: 0 }, sink);
+    const cluster = app.clusters.get(clusterId);
+    const push = (progress: ScenarioProgress) => {
+      reports.push(progress);
+      if (progress.waitsAfter !== null) service.next(cluster, progress.waitsAfter);
+    };
+    void service.play(cluster, scenario.id, { push, end });
   });
   return reports.at(-1);
 }
@@ -130,7 +151,6 @@ describe('scenarios on a real cluster', inFull, () => {
     'stale-candidate',
     'split-vote',
     'quorum-lost',
-    'quota-exceeded',
     'lagging-follower',
   ]) {
     const options = { ...(scenario === 'leader-lost' ? {} : inFull), timeout: 300_000 };
@@ -141,7 +161,8 @@ describe('scenarios on a real cluster', inFull, () => {
       expect(steps.every((step) => step.state === 'seen' && step.tookMs !== null)).toBe(true);
       // Every placeholder in the scenario's texts has a value.
       const info = (await client.call('scenarios.list', {})).find(({ id }) => id === scenario);
-      const texts = info?.steps.flatMap(({ say, lookFor }) => [say.en, lookFor?.en ?? '']) ?? [];
+      if (info === undefined || 'experiment' in info) throw new Error('the scenario is not listed');
+      const texts = info.steps.flatMap(({ say, lookFor }) => [say.en, lookFor?.en ?? '']);
       const names = texts.flatMap((one) => [...one.matchAll(/\{(\w+)\}/g)].map((m) => m[1]));
       expect(Object.keys(words)).toEqual(expect.arrayContaining([...new Set(names)]));
       const prefix = new Uint8Array(Buffer.from('raftdeck-scenario/'));
@@ -174,10 +195,8 @@ describe('scenarios on a real cluster', inFull, () => {
   });
 
   test('a cancelled scenario restarts its nodes, and a concurrent second scenario is rejected', async () => {
-    const stream = client.open('scenarios.play', { clusterId, scenario: 'quorum-lost' });
-    await until('the quorum is lost', async () =>
-      stream.items.some(({ steps }) => steps[2]?.state === 'watching') ? true : undefined,
-    );
+    const stream = await playUntil(client, { clusterId, scenario: 'quorum-lost' }, hasLostQuorum);
+    expect(stream.ends).toEqual([]);
     const second = client.open('scenarios.play', { clusterId, scenario: 'leader-lost' });
     await until('the second is refused', async () => second.ends.length > 0 || undefined);
     expect(second.ends[0]?.code).toBe('FailedPrecondition');
@@ -191,12 +210,11 @@ describe('scenarios on a real cluster', inFull, () => {
     await cleanedUp();
   });
 
-  test('a step-by-step scenario keeps its faults while it waits, and heals them when it is stopped', async () => {
+  test('a scenario keeps its faults while it waits, and heals them when it is stopped', async () => {
     const views = client.open('raft.follow', { clusterId });
     const stream = client.open('scenarios.play', {
       clusterId,
       scenario: 'leader-lost',
-      stepByStep: true,
     });
     const waitsAfter = (step: number) =>
       until(`it waits after step ${step}`, () =>
@@ -257,15 +275,12 @@ test.each([
       overview.items.some(({ cluster }) => cluster.health === 'healthy'),
     );
     overview.close();
-    const stepByStep = moment === 'waiting';
-    const scenario = stepByStep ? 'leader-lost' : 'quorum-lost';
-    const stream = client.open('scenarios.play', { clusterId: id, scenario, stepByStep });
-    await until('the faults are active', async () => {
-      await client.call('scenarios.next', { clusterId: id, after: 0 });
-      return stream.items.some(
-        ({ steps, waitsAfter }) => waitsAfter === 1 || steps[2]?.state === 'watching',
-      );
-    });
+    const isWaiting = moment === 'waiting';
+    const input = { clusterId: id, scenario: isWaiting ? 'leader-lost' : 'quorum-lost' };
+    const stream = await playUntil(client, input, (progress) =>
+      isWaiting ? progress.waitsAfter === 1 : hasLostQuorum(progress),
+    );
+    expect(stream.ends).toEqual([]);
     if (moment === 'closed') stream.close();
     await closing.close();
     const alive = launcher.pids.filter(isAlive);

@@ -60,8 +60,6 @@ export const KEY_CALLS = {
       revision: revision.optional(),
       /** Succeeds for a compacted revision if the key's version at that revision survived the compaction. */
       mayBeCompacted: z.boolean().optional(),
-      /** Leaves `leaseTtl` null, which saves a round trip for a key with a lease. */
-      omitsLeaseTtl: z.boolean().optional(),
     }),
     output: gives<KeyDetail | null>(),
     effect: 'read',
@@ -88,13 +86,6 @@ export const KEY_CALLS = {
     effect: 'write',
     needs: 'write',
   },
-  /** Adds sample keys for a new user. Adds nothing if any of them exists. */
-  'keys.addSamples': {
-    input: inCluster({}),
-    output: gives<{ added: number }>(),
-    effect: 'write',
-    needs: 'write',
-  },
   'keys.delete': {
     input: inCluster({
       keys: z.array(keyBytes).min(1).max(1_000),
@@ -103,12 +94,6 @@ export const KEY_CALLS = {
       undoable,
     }),
     output: gives<{ deleted: number; revision: number; undoId?: string }>(),
-    effect: 'destroy',
-    needs: 'write',
-  },
-  'keys.deleteRange': {
-    input: inCluster(range),
-    output: gives<{ deleted: number; revision: number }>(),
     effect: 'destroy',
     needs: 'write',
   },

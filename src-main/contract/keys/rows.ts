@@ -26,8 +26,6 @@ export interface KeyPage {
 export interface KeyDetail extends KeyRow {
   value: Uint8Array;
   valueBytes: number;
-  /** Seconds left on its lease, if any. */
-  leaseTtl: number | null;
   /** The store's revision at the time of the read. */
   revision: number;
   /** ZooKeeper and Consul only. */

@@ -59,8 +59,6 @@ export const KEY_SEARCH_STREAMS = {
       ...search,
       /** Without a text, every key matches. */
       text: text.optional(),
-      /** Returns keys that start with the text first, without waiting for the full scan. */
-      beginsFirst: z.boolean().default(false),
       /** Skips the keys with this prefix, because the caller lists them. */
       exceptPrefix: keyBytes.optional(),
       /** Allows a `lease` of null for a key that has one, which saves requests on some servers. */
@@ -129,7 +127,7 @@ export interface SearchHit {
 }
 
 export interface SearchProgress {
-  /** The results since the previous item, in key order; see `beginsFirst`. */
+  /** The results since the previous item, in key order. */
   hits: SearchHit[];
   /** The number of keys searched so far. */
   looked: number;

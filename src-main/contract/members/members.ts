@@ -85,8 +85,6 @@ export interface MemberRow {
   peerUrls: string[];
   clientUrls: string[];
   version: string | null;
-  /** Entries that the leader has committed and this member has not applied; null if unknown. */
-  raftLag: number | null;
   dbSizeBytes: number | null;
   error: string | null;
   /** Local clusters only: the node that runs this member. */

@@ -101,11 +101,6 @@ export const NOTE_CALLS = {
     output: gives<NoteTopic[]>(),
     effect: 'app',
   },
-  'notes.own': {
-    input: none,
-    output: gives<OwnNote[]>(),
-    effect: 'app',
-  },
   /** Replaces the note on a row, or deletes it if the text is empty. Returns all notes. */
   'notes.setOwn': {
     input: z.strictObject({

@@ -14,14 +14,17 @@ export interface ScenarioInfo {
   summary: LocalText;
   /** The minimum number of members. */
   members: number;
-  /** A row of the comparison, whose experiment the UI offers instead. The scenario can still be played by its ID. */
-  replacedBy?: { topic: string; row: string };
   steps: {
     /** Says what the step does. `{name}` placeholders are filled from `ScenarioProgress.words`. */
     say: LocalText;
     /** Explains the result that the step waits for. */
     lookFor: LocalText | null;
   }[];
+}
+
+/** An entry of the list that opens the experiment in a row of the store comparison. */
+export interface ScenarioLink extends Pick<ScenarioInfo, 'id' | 'title' | 'summary'> {
+  experiment: { topic: string; row: string };
 }
 
 export type ScenarioStepState = 'waiting' | 'doing' | 'watching' | 'seen' | 'missed';
@@ -33,7 +36,7 @@ export interface ScenarioProgress {
   /** Values for the placeholders in the texts: member names by their role in the scenario, and results. */
   words: Record<string, string>;
   steps: { state: ScenarioStepState; tookMs: number | null }[];
-  /** With `stepByStep`: the index of the step after which the scenario is waiting for `scenarios.next`, or null. */
+  /** The index of the step after which the scenario is waiting for `scenarios.next`, or null. */
   waitsAfter: number | null;
   /** Why the scenario or its cleanup failed. */
   error: string | null;
@@ -42,7 +45,7 @@ export interface ScenarioProgress {
 export const SCENARIO_CALLS = {
   'scenarios.list': {
     input: none,
-    output: gives<ScenarioInfo[]>(),
+    output: gives<(ScenarioInfo | ScenarioLink)[]>(),
     effect: 'app',
   },
   /** Continues a scenario that is waiting after this step. It does nothing otherwise, so a repeated call skips no step. */
@@ -55,15 +58,12 @@ export const SCENARIO_CALLS = {
 } as const satisfies Calls;
 
 export const SCENARIO_STREAMS = {
-  /** Plays a scenario on a local cluster until it finishes or the stream is closed. */
+  /**
+   * Plays a scenario on a local cluster until it finishes or the stream is closed. It waits for `scenarios.next` after
+   * each step, with the faults still active.
+   */
   'scenarios.play': {
-    input: inCluster({
-      scenario: z.string().max(64),
-      /** The pause after each step, so that the user can follow. */
-      pauseMs: z.number().int().min(0).max(10_000).default(0),
-      /** Waits for `scenarios.next` after each step, with the faults still active. */
-      stepByStep: z.boolean().default(false),
-    }),
+    input: inCluster({ scenario: z.string().max(64) }),
     output: gives<ScenarioProgress>(),
     effect: 'destroy',
   },

@@ -314,7 +314,7 @@ describe('the WebSocket endpoint', () => {
     await once(socket, 'open');
     const refused = await ask(socket, { t: 'call', id: 9, name: 5 });
     expect(refused).toMatchObject({ t: 'error', id: 9, error: { code: 'InvalidArgument' } });
-    const next = await ask(socket, { t: 'call', id: 10, name: 'settings.get' });
+    const next = await ask(socket, { t: 'call', id: 10, name: 'app.info' });
     expect(next).toMatchObject({ t: 'result', id: 10 });
     socket.close();
   });

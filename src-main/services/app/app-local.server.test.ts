@@ -94,7 +94,7 @@ describe.skipIf(!hasEtcd)('the app with a local cluster', () => {
     await expect(staleDelete).rejects.toMatchObject({ code: 'Conflict' });
     const detail = await client.call('keys.get', { clusterId, key });
     expect(text(detail?.value)).toBe('2');
-    expect(detail).toMatchObject({ version: 2, lease: null, leaseTtl: null, valueBytes: 1 });
+    expect(detail).toMatchObject({ version: 2, lease: null, valueBytes: 1 });
     const old = await client.call('keys.get', { clusterId, key, revision: first.revision });
     expect(text(old?.value)).toBe('1');
     const deleted = await client.call('keys.delete', {
@@ -135,7 +135,8 @@ describe.skipIf(!hasEtcd)('the app with a local cluster', () => {
     expect(seen).toEqual(Array.from({ length: 30 }, (_, i) => name(i)));
     const range = { clusterId, key: prefix, rangeEnd: bytes('page0') };
     expect((await client.call('keys.count', range)).count).toBe(30);
-    expect((await client.call('keys.deleteRange', range)).deleted).toBe(30);
+    const keys = seen.map((key) => bytes(key));
+    expect((await client.call('keys.delete', { clusterId, keys })).deleted).toBe(30);
   });
 
   it('lists all keys for an empty prefix, including a 40,000-byte key', async () => {

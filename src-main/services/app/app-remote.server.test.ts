@@ -144,15 +144,6 @@ describe.skipIf(!hasEtcd)('the app with a remote cluster', () => {
       key: bytes('/app/b'),
       value: bytes('v'),
     });
-    const space = client.open('storage.space', { clusterId, prefix: bytes('/app/') });
-    await until('the scan ends', () => space.ends.length > 0);
-    expect(space.ends).toEqual([undefined]);
-    expect(space.items.at(-1)).toMatchObject({
-      keys: 2,
-      writes: 6,
-      isDone: true,
-      groups: [{ writes: 5 }, { writes: 1 }],
-    });
     const effect = await client.call('storage.compactionEffect', { clusterId, revision });
     expect(effect.keysKept).toBe(4);
     expect(effect.versionsRemovedAtLeast).toBe(4);

@@ -90,19 +90,13 @@ describe('Keys', () => {
     expect(found).toEqual(expected);
   });
 
-  it.each([
-    [true, 1, null],
-    [undefined, 2, expect.any(Number)],
-  ])(
-    'opens a leased key with omitsLeaseTtl %s in %i round trips',
-    async (omitsLeaseTtl, roundTrips, leaseTtl) => {
-      const input = { clusterId, key: bytes('/leased'), omitsLeaseTtl };
-      expect(await countRoundTrips(etcd, (far) => getKey(far, input, {}))).toMatchObject({
-        result: { lease: expect.any(String), leaseTtl },
-        roundTrips,
-      });
-    },
-  );
+  it('opens a leased key in one round trip', async () => {
+    const input = { clusterId, key: bytes('/leased') };
+    expect(await countRoundTrips(etcd, (far) => getKey(far, input, {}))).toMatchObject({
+      result: { lease: expect.any(String) },
+      roundTrips: 1,
+    });
+  });
 });
 
 it('lists 40 users and their roles in two round trips', async () => {

@@ -17,14 +17,13 @@ import { listKeys } from './key-list.ts';
 import { previewKeys } from './key-previews.ts';
 import { openScan, sizeOfScan } from './key-scan.ts';
 import { runTxn } from './key-txn.ts';
-import { countKeys, deleteKeyRange, getKey } from './keys.ts';
+import { countKeys, getKey } from './keys.ts';
 import { KeyFollower } from './live/key-follower.ts';
 import type { PageEnds } from './page-ends.ts';
 import { historyBounds } from './revisions/history-bounds.ts';
 import { getRetainedKey, keyDeletions, keyHistory } from './revisions/key-history.ts';
 import { keyTrash } from './revisions/key-trash.ts';
 import { type OpenCopy, replayPolicy } from './revisions/replay-policy.ts';
-import { addSampleKeys } from './sample-keys.ts';
 import { saveChanges } from './save-changes.ts';
 import { openSearch, sizeOfSearch } from './search/key-search.ts';
 import { type KeyReader, readerOf } from './stale-reads.ts';
@@ -109,12 +108,10 @@ export function keyHandlers(
         return source.storeKeys.get(input.key, context.signal);
       },
       // Writes get no abort signal, because the outcome of a cancelled write would be unknown.
-      'keys.addSamples': (input) => addSampleKeys(etcd(input)),
       'keys.put': (input) => editKey(cluster(input), input),
       'keys.putAll': (input) => saveChanges(cluster(input), input),
       'keys.changeAll': (input) => saveChanges(cluster(input), input),
       'keys.delete': (input) => removeKeys(cluster(input), input),
-      'keys.deleteRange': (input) => deleteKeyRange(etcd(input), input, {}),
       'keys.history': (input, context) => keyHistory(reader(input), input, context),
       'keys.deletions': (input, { signal }) =>
         keyDeletions(etcd(input), input, { signal, policy: replayPolicy(input) }, clock(input)),

@@ -84,7 +84,6 @@ describe('leases of keys that are read without their values', () => {
       text: '[12b]',
       foldCase: false,
       inValues: false,
-      beginsFirst: false,
     } as const;
     const search = { prefix: Buffer.alloc(0), ...query };
     const { signal } = new AbortController();

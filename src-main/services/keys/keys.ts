@@ -18,7 +18,6 @@ import { isOverLimit, RemoteError } from '#remote/errors.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
 import { failure } from '../shared/errors.ts';
 import { hexToLease, leaseToHex } from '../shared/ids.ts';
-import { leaseTimeOf } from '../shared/lease-time.ts';
 import type { PageEnds } from './page-ends.ts';
 
 /** The default of etcd's --max-txn-ops. A server with a lower limit rejects the transaction, which is then split. */
@@ -65,7 +64,7 @@ export async function countKeys(
 }
 
 export async function getKey(
-  etcd: Pick<EtcdConnection, 'range' | 'leaseTimeToLive'>,
+  etcd: Pick<EtcdConnection, 'range'>,
   input: CallParsed<'keys.get'>,
   options: CallOptions,
 ): Promise<KeyDetail | null> {
@@ -73,14 +72,10 @@ export async function getKey(
   const response = await etcd.range({ key, revision: input.revision ?? 0 }, options);
   const kv = response.kvs[0];
   if (kv === undefined) return null;
-  const readsTtl = kv.lease !== 0n && !input.omitsLeaseTtl;
-  const time = readsTtl ? leaseTimeOf(await etcd.leaseTimeToLive(kv.lease, false, options)) : null;
   return {
     ...toRow(kv, kv.value.length),
     valueBytes: kv.value.length,
     value: kv.value,
-    // An old revision may refer to a lease that has since expired.
-    leaseTtl: time?.ttl ?? null,
     revision: response.header?.revision ?? 0,
   };
 }
@@ -218,15 +213,6 @@ export async function deleteKeys(
     }
   }
   return { deleted, revision };
-}
-
-export async function deleteKeyRange(
-  etcd: EtcdConnection,
-  input: CallParsed<'keys.deleteRange'>,
-  options: CallOptions,
-): Promise<CallOutput<'keys.deleteRange'>> {
-  const { header, deleted } = await etcd.deleteRange(toRange(input), options);
-  return { deleted, revision: header?.revision ?? 0 };
 }
 
 /** Converts the contract's range to etcd's. etcd rejects an empty key, so it becomes the smallest key. */

@@ -123,7 +123,7 @@ export class StoreKeys {
       throw failure('PermissionDenied', message, storesMessage('keyDeniedHint'));
     }
     const row = toRow({ ...KeyValue.create(), key }, null);
-    return { ...row, ...entry, valueBytes: entry.value.length, leaseTtl: null, revision: 0 };
+    return { ...row, ...entry, valueBytes: entry.value.length, revision: 0 };
   }
 
   /** Forgets all listings. Call it after the address or the login has changed. */

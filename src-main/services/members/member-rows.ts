@@ -12,7 +12,6 @@ export function memberRows(
   nodes: readonly NodeView[],
   definitions: readonly NodeDefinition[],
 ): MemberRow[] {
-  const leader = nodes.find((node) => node.role === 'leader');
   const names = uniqueNames(members);
   return members
     .map((member, i): MemberRow => {
@@ -23,7 +22,6 @@ export function memberRows(
           node.memberId === id || (definition !== undefined && node.name === definition.name),
       );
       const isUp = seen?.reach === 'answers' || seen?.reach === 'refuses';
-      const [committed, applied] = [leader?.commitIndex ?? null, seen?.appliedIndex ?? null];
       return {
         id,
         name: member.name === '' ? (definition?.name ?? '') : (names[i] ?? ''),
@@ -36,8 +34,6 @@ export function memberRows(
         peerUrls: member.peerURLs,
         clientUrls: member.clientURLs,
         version: seen?.version ?? null,
-        raftLag:
-          isUp && committed !== null && applied !== null ? Math.max(0, committed - applied) : null,
         dbSizeBytes: seen?.dbSizeBytes ?? null,
         error: seen?.error ?? null,
         node: definition?.name ?? null,

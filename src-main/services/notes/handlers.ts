@@ -17,7 +17,6 @@ export function noteHandlers({
   return {
     calls: {
       'notes.list': () => notes(),
-      'notes.own': () => ownNotes.list(),
       'notes.setOwn': (input) => ownNotes.set(input),
     },
     streams: {

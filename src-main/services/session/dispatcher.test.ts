@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { silentLogger } from '#base/logger.ts';
-import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
 import type { ServerFrame } from '#contract/wire.ts';
 import { STREAM_QUEUE_ITEMS } from '#contract/wire.ts';
 import { failure } from '../shared/errors.ts';
@@ -13,6 +12,9 @@ import {
   type StreamHandlers,
 } from './dispatcher.ts';
 import type { StreamSink } from './stream.ts';
+
+const TEXT = { en: 'a', zh: 'b' };
+const LISTED = { id: 'one', title: TEXT, summary: TEXT, members: 1, steps: [] };
 
 interface Source {
   sink: StreamSink<never>;
@@ -42,7 +44,7 @@ function setUp() {
     };
   };
   const calls: Partial<CallHandlers> = {
-    'settings.get': () => ({ ...DEFAULT_SETTINGS, theme: 'dark' }),
+    'scenarios.list': () => [LISTED],
     'notes.list': () => {
       throw failure('NotFound', 'no notes', 'write some');
     },
@@ -78,16 +80,14 @@ const LOGS = { clusterId: 'dev', tail: 0 };
 describe('Session: calls', () => {
   it('returns the result of a call', async () => {
     const { session, frames } = setUp();
-    session.receive({ t: 'call', id: 7, name: 'settings.get', input: {} });
+    session.receive({ t: 'call', id: 7, name: 'scenarios.list', input: {} });
     await settle();
-    expect(frames).toEqual([
-      { t: 'result', id: 7, output: { ...DEFAULT_SETTINGS, theme: 'dark' } },
-    ]);
+    expect(frames).toEqual([{ t: 'result', id: 7, output: [LISTED] }]);
   });
 
   it('accepts a call whose input the encoder omitted', async () => {
     const { session, frames } = setUp();
-    session.receive({ t: 'call', id: 1, name: 'settings.get' });
+    session.receive({ t: 'call', id: 1, name: 'scenarios.list' });
     await settle();
     expect(frames[0]?.t).toBe('result');
   });
@@ -96,7 +96,7 @@ describe('Session: calls', () => {
     ['nope', {}, 'Unsupported', /unknown call "nope"/],
     ['__proto__', {}, 'Unsupported', /unknown call/],
     ['toString', {}, 'Unsupported', /unknown call/],
-    ['settings.get', { extra: 1 }, 'InvalidArgument', /extra/],
+    ['scenarios.list', { extra: 1 }, 'InvalidArgument', /extra/],
     ['keys.count', { clusterId: 'a b', key: new Uint8Array(1) }, 'InvalidArgument', /clusterId/],
     ['keys.count', { clusterId: 'a', key: 'text' }, 'InvalidArgument', /key/],
     ['keys.count', { clusterId: 'a', key: new Uint8Array(65_537) }, 'InvalidArgument', /65536/],
@@ -160,7 +160,7 @@ describe('Session: calls', () => {
     expect(sources[0]?.disposed).toBe(true);
     waiting[0]?.resolve({});
     sources[0]?.sink.push({} as never);
-    session.receive({ t: 'call', id: 5, name: 'settings.get', input: {} });
+    session.receive({ t: 'call', id: 5, name: 'scenarios.list', input: {} });
     await settle();
     expect(frames).toEqual([]);
   });
@@ -169,9 +169,12 @@ describe('Session: calls', () => {
     const broken = () => {
       throw new Error('cannot encode');
     };
-    const handlers = { calls: { 'settings.get': () => ({}) }, streams: {} } as unknown as Handlers;
+    const handlers = {
+      calls: { 'scenarios.list': () => ({}) },
+      streams: {},
+    } as unknown as Handlers;
     const session = new Session(handlers, broken, silentLogger);
-    session.receive({ t: 'call', id: 1, name: 'settings.get', input: {} });
+    session.receive({ t: 'call', id: 1, name: 'scenarios.list', input: {} });
     await settle();
     expect(session.receive({ t: 'cancel', id: 1 })).toBe(true);
   });
@@ -186,9 +189,9 @@ describe('Session: malformed frames', () => {
     [],
     {},
     { t: 'call' },
-    { t: 'call', id: -1, name: 'settings.get', input: {} },
-    { t: 'call', id: 1.5, name: 'settings.get' },
-    { t: 'call', id: '1', name: 'settings.get' },
+    { t: 'call', id: -1, name: 'scenarios.list', input: {} },
+    { t: 'call', id: 1.5, name: 'scenarios.list' },
+    { t: 'call', id: '1', name: 'scenarios.list' },
     new Uint8Array(8),
   ])('rejects %j without a response', async (frame) => {
     const { session, frames } = setUp();
@@ -201,7 +204,7 @@ describe('Session: malformed frames', () => {
     { t: 'nope', id: 1 },
     { t: 'call', id: 1 },
     { t: 'call', id: 1, name: 'x'.repeat(65), input: {} },
-    { t: 'call', id: 1, name: 'settings.get', input: {}, extra: true },
+    { t: 'call', id: 1, name: 'scenarios.list', input: {}, extra: true },
     { t: 'open', id: 1, name: 'logs.follow', input: LOGS },
     { t: 'open', id: 1, name: 'logs.follow', input: LOGS, credits: 0 },
     { t: 'open', id: 1, name: 'logs.follow', input: LOGS, credits: Number.NaN },

@@ -48,7 +48,6 @@ const DETAIL: KeyDetail = {
   modRevision: 5,
   version: 1,
   lease: null,
-  leaseTtl: null,
   revision: 9,
 };
 const CHECKED = { looked: 1, total: 1, revision: 9, sample: [], isDone: true };

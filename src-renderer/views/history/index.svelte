@@ -171,10 +171,9 @@ function show(one: Hidden): void {
 }
 
 function compare(): void {
-  const unchosen = { ...prefixParams(query), mode: 'compare' };
   app.navigate(
     'diff',
-    comparable === null ? unchosen : compareParams(query, cluster.id, comparable),
+    comparable === null ? prefixParams(query) : compareParams(query, cluster.id, comparable),
   );
 }
 

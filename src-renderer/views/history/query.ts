@@ -52,5 +52,5 @@ export function compareParams(
 ): ViewParams {
   const only = query.only === 'deletions' ? 'left' : 'all';
   const [rev, toRev] = [String(Math.max(1, from)), String(to ?? '')];
-  return { ...prefixParams(query), mode: 'compare', to: clusterId, rev, toRev, only };
+  return { ...prefixParams(query), to: clusterId, rev, toRev, only };
 }

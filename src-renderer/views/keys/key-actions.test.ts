@@ -108,7 +108,7 @@ describe('a new key', () => {
       () => Promise.resolve({ revision: 10 }),
     ];
     fake.answer('keys.put', () => (answers.shift() as () => Promise<{ revision: number }>)());
-    const there = { ...row('/a'), valueBytes: 1, leaseTtl: null, revision: 9 };
+    const there = { ...row('/a'), valueBytes: 1, revision: 9 };
     fake.answer('keys.get', () => ({ ...there, value: utf8('old') }));
     const form = new CreateForm(fake.client, 'c1', '/a', 'ab');
     expect(form.isUnfinished).toBe(false);
@@ -128,7 +128,7 @@ describe('a new key', () => {
   test('that already exists is not attached once the form names another key', async () => {
     const fake = new FakeClient();
     fake.answer('keys.put', () => Promise.reject(new ContractCallError('Conflict', 'exists')));
-    const there = { ...row('/a'), valueBytes: 1, leaseTtl: null, revision: 9 };
+    const there = { ...row('/a'), valueBytes: 1, revision: 9 };
     fake.answer('keys.get', () => ({ ...there, value: utf8('old') }));
     const form = new CreateForm(fake.client, 'c1', '/a', 'ab');
     expect(await form.submit()).toBe('exists');
@@ -148,7 +148,6 @@ test('OpenKey ignores a late response for an earlier key, and detects a deleted 
     ...row('b'),
     value: utf8('v'),
     valueBytes: 1,
-    leaseTtl: null,
     revision: 9,
   };
   calls[1]?.resolve(detail);

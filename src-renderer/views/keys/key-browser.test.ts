@@ -40,7 +40,7 @@ class Bench {
     fake.answer('keys.get', ({ key }) => {
       this.reads.push(plain(key));
       const row = this.row(Number(plain(key).slice(1)));
-      return { ...row, value: utf8('v'), valueBytes: 1, leaseTtl: null, revision: 10 };
+      return { ...row, value: utf8('v'), valueBytes: 1, revision: 10 };
     });
     fake.answer('keys.put', () => ({ revision: 11 }));
   }

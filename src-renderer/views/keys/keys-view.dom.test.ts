@@ -19,7 +19,7 @@ async function opened(name: string, change: Partial<ClusterSummary> = {}) {
   const version = { createRevision: 6, version: 2, lease: null };
   fake.answer('keys.get', ({ key }) => {
     const value = utf8Encode(stored.value);
-    return { ...version, ...stored, key, value, valueBytes: 4, leaseTtl: null, revision: 9 };
+    return { ...version, ...stored, key, value, valueBytes: 4, revision: 9 };
   });
   fake.answer('keys.history', () => ({
     versions: [7, 6].map((modRevision) => ({ ...version, modRevision })),
@@ -63,7 +63,7 @@ test('the History tab summarises each version, unless its previous value is comp
     if (revision < 6) throw new ContractCallError('Compacted', 'compacted');
     const value = utf8Encode(`level: ${revision === 7 ? 'error' : 'info'}`);
     const numbers = { createRevision: 2, modRevision: revision, version: 2, revision: 9 };
-    return { ...numbers, key, value, valueBytes: value.length, lease: null, leaseTtl: null };
+    return { ...numbers, key, value, valueBytes: value.length, lease: null };
   });
   press('h');
   const changes = () =>
@@ -88,7 +88,6 @@ test('the History tab filters by values and summaries, and does not count an unr
       key,
       value,
       valueBytes: value.length,
-      leaseTtl: null,
     };
   });
   press('h');
@@ -375,7 +374,7 @@ function mounted(fake: FakeClient, params: Record<string, string>) {
 
 test('a draft that was begun while its key was loading follows its text after the view is left', async () => {
   const fake = new FakeClient();
-  const stored = { value: utf8Encode('8080'), valueBytes: 4, lease: null, leaseTtl: null };
+  const stored = { value: utf8Encode('8080'), valueBytes: 4, lease: null };
   const revisions = { createRevision: 6, modRevision: 7, version: 2, revision: 9 };
   fake.answer('keys.get', ({ key }) => ({ ...stored, ...revisions, key }));
   const { app, model, close } = mounted(fake, { key: '/port' });

@@ -76,6 +76,6 @@ export class ReplacedVersion {
 
   #get(revision?: number): Promise<KeyDetail | null> {
     const { clusterId, key } = this;
-    return this.client.call('keys.get', { clusterId, key, revision, omitsLeaseTtl: true });
+    return this.client.call('keys.get', { clusterId, key, revision });
   }
 }

@@ -17,7 +17,7 @@ const w = useMessages(scenarioMessages);
 const language = $derived(app.i18n.language);
 /** The links to experiments come last. */
 const list = $derived(
-  (model.list ?? []).toSorted((a, b) => Number('replacedBy' in a) - Number('replacedBy' in b)),
+  (model.list ?? []).toSorted((a, b) => Number('experiment' in a) - Number('experiment' in b)),
 );
 
 onMount(() => void model.load());
@@ -40,12 +40,11 @@ const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
   <ul class="list" data-testid="scenario-list">
     {#each list as scenario (scenario.id)}
       {@const title = textOf(scenario.title, language, {})}
-      {@const { replacedBy } = scenario}
       <li data-testid="scenario-{scenario.id}">
         <div class="head">
           <h3 class="med">{title}</h3>
-          {#if replacedBy !== undefined}
-            <Button size="sm" label={w('experimentLabel', { title })} onclick={() => app.navigate('notes', replacedBy)}>{w('experiment')}</Button>
+          {#if 'experiment' in scenario}
+            <Button size="sm" label={w('experimentLabel', { title })} onclick={() => app.navigate('notes', scenario.experiment)}>{w('experiment')}</Button>
           {:else}
             <Button
               size="sm"

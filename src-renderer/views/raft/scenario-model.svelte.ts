@@ -1,11 +1,11 @@
 import { Call } from '#api/call.svelte.ts';
 import { type ContractClient, localize } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
-import type { LocalText, ScenarioInfo } from '#contract/raft/scenarios.ts';
+import type { LocalText, ScenarioInfo, ScenarioLink } from '#contract/raft/scenarios.ts';
 
 /** The available scenarios, and the one that is running on a cluster. */
 export class ScenarioModel {
-  list = $state.raw<ScenarioInfo[] | null>(null);
+  list = $state.raw<(ScenarioInfo | ScenarioLink)[] | null>(null);
   readonly loading = new Call();
   chosen = $state.raw<ScenarioInfo | null>(null);
   readonly #task = new Task<'scenarios.play'>();
@@ -33,7 +33,7 @@ export class ScenarioModel {
   play(scenario: ScenarioInfo): void {
     if (this.isPlaying) return;
     this.chosen = scenario;
-    const input = { clusterId: this.#clusterId, scenario: scenario.id, stepByStep: true };
+    const input = { clusterId: this.#clusterId, scenario: scenario.id };
     const write = { action: 'scenarios.play', clusterId: this.#clusterId } as const;
     this.#task.run(this.#client, 'scenarios.play', input, { write });
   }

@@ -18,7 +18,6 @@ function affectedBy(name: CallName | StreamName, input: unknown): AffectedKeys[]
     case 'keys.put':
       return [{ keys: [(input as CallParsed<'keys.put'>).key] }];
     case 'keys.delete':
-    case 'keys.deleteRange':
       return [input as AffectedKeys];
     // The check comes before the prompt for confirmation, and is all that a dry run does.
     case 'keys.bulkCheck':

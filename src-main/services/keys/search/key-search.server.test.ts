@@ -29,7 +29,7 @@ async function puts(count: number, pair: (i: number) => [string, string]): Promi
 const query = (more: Partial<KeySearch> & { below?: string }): KeySearch => {
   const { below = '', ...rest } = more;
   const plain = { mode: 'contains', text: 'x', foldCase: false, inValues: false } as const;
-  return { prefix: Buffer.from(below), ...plain, beginsFirst: false, ...rest };
+  return { prefix: Buffer.from(below), ...plain, ...rest };
 };
 
 async function search(wanted: KeySearch | KeySort, reader: RangeReader = etcd) {
@@ -103,28 +103,6 @@ describe('key search', () => {
       },
     ]);
     expect(last).toMatchObject({ looked: 6_001, isDone: true });
-  });
-
-  it('returns prefix matches first, then the others, without duplicates', async () => {
-    const begins = { beginsFirst: true, foldCase: true } as const;
-    const all = await search(query({ ...begins, text: '/s/beta/0000' }));
-    expect(all.names).toEqual(['/s/Beta/00001', '/s/Beta/00004', '/s/Beta/00007']);
-    for (const [below, text] of [
-      ['', '/s/gamma'],
-      ['/s/', 'gamma'],
-      ['/s/', '/s/gamma'],
-    ] as const) {
-      const { reports, names, last } = await search(query({ ...begins, below, text }));
-      expect(reports[0]?.hits.length).toBeGreaterThan(0);
-      expect(names).toEqual([...names].sort());
-      expect(names).toHaveLength(2_000);
-      const total = below === '' ? 6_001 : 6_000;
-      expect(last).toMatchObject({ looked: total, total, isDone: true });
-    }
-    const both = await search(query({ ...begins, text: '/other', inValues: true }));
-    expect(both.names).toEqual(['/other/alpha']);
-    const { names } = await search(query({ below: '/s/', ...begins, text: 'a' }));
-    expect([names[0], names.length]).toEqual(['/s/alpha/00000', MAX_SEARCH_HITS]);
   });
 
   it('stops at the hit limit, and reports that the result is capped', async () => {

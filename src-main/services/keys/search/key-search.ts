@@ -1,6 +1,5 @@
 /** Searches and sorts keys. etcd has no search, so the whole range is scanned. */
 
-import { compareBytes, prefixEnd, startsWith } from '#base/bytes.ts';
 import { MAX_SEARCH_HITS, type SearchHit, type SearchProgress } from '#contract/keys/search.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { pausable } from '../../session/pausable.ts';
@@ -8,7 +7,6 @@ import type { ItemSize, StreamSink, StreamSource } from '../../session/stream.ts
 import { mapAhead, readAhead } from '../../shared/read-ahead.ts';
 import { withLeases } from '../key-leases.ts';
 import { listedRange } from '../key-list.ts';
-import { isBefore } from '../key-seek.ts';
 import { toRow } from '../keys.ts';
 import {
   leasePagesAhead,
@@ -29,7 +27,7 @@ const SORTED_CHUNK_HITS = 500;
 
 export type KeySearch = Omit<StreamParsed<'keys.search'>, 'clusterId'>;
 export type KeySort = Omit<StreamParsed<'keys.sort'>, 'clusterId'>;
-type Scan = Omit<KeySort, 'order'> & Partial<Pick<KeySearch, 'beginsFirst' | 'exceptPrefix'>>;
+type Scan = Omit<KeySort, 'order'> & Partial<Pick<KeySearch, 'exceptPrefix'>>;
 
 /** A page of a scan with its matches. */
 interface MatchedPage extends Omit<SearchProgress, 'hits' | 'isCapped' | 'isDone'> {
@@ -138,55 +136,32 @@ async function* pagesOf(
 ): AsyncGenerator<ScanPage, undefined> {
   const { revision = 0, moreRanges = [] } = search;
   const scan = { keysOnly: !hasValues, mayMix: revision === 0 };
-  const first = listedRange(search);
-  const others = moreRanges.map(listedRange);
-  const pieces = [
-    ...piecesOf(search, first.key, first.end),
-    ...others.map(({ key, end }) => [key, end] as const),
-  ];
-  if (pieces.length === 1) {
-    yield* scanPages(etcd, { ...scan, prefix: first.key, rangeEnd: first.end, revision }, signal);
+  const ranges = [search, ...moreRanges].map(listedRange);
+  const scanRange = ({ key, end }: (typeof ranges)[number], at: number) =>
+    scanPages(etcd, { ...scan, prefix: key, rangeEnd: end, revision: at }, signal);
+  if (moreRanges.length === 0) {
+    yield* scanRange(listedRange(search), revision);
     return;
   }
   const limits = { signal, timeoutMs: PAGE_TIMEOUT_MS };
   let at = revision;
   let total = 0;
-  for (const { key, end } of [first, ...others]) {
+  for (const { key, end } of ranges) {
     const all = await etcd.range({ key, rangeEnd: end, revision: at, countOnly: true }, limits);
     at ||= all.header?.revision ?? 0;
     total += all.count;
   }
   let scanned = 0;
   let isMixed = false;
-  for (const [i, [prefix, rangeEnd]] of pieces.entries()) {
-    for await (const page of scanPages(etcd, { ...scan, prefix, rangeEnd, revision: at }, signal)) {
+  for (const [i, range] of ranges.entries()) {
+    for await (const page of scanRange(range, at)) {
       at = page.revision;
       isMixed ||= page.isMixed;
       const remaining = Math.max(page.remaining, total - scanned);
       scanned += page.rows.length;
-      yield { ...page, remaining, isMixed, isLast: page.isLast && i === pieces.length - 1 };
+      yield { ...page, remaining, isMixed, isLast: page.isLast && i === ranges.length - 1 };
     }
   }
-}
-
-/**
- * Splits the range so that keys starting with the search text come first, then the keys before and after them. Returns
- * one piece if no key in the range can start with the text.
- */
-function piecesOf(search: Scan, key: Buffer, end: Buffer): (readonly [Buffer, Buffer])[] {
-  const { mode, text = '', rangeEnd, prefix, beginsFirst } = search;
-  const named = Buffer.from(text);
-  // Inside a folder, the user may type either the full key or the part after the prefix.
-  const isWhole = rangeEnd !== undefined || startsWith(named, prefix);
-  const from = isWhole ? named : Buffer.concat([prefix, named]);
-  const until = prefixEnd(from);
-  const isWithin = compareBytes(key, from) <= 0 && isBefore(from, end) && !isBefore(end, until);
-  if (!beginsFirst || mode !== 'contains' || !isWithin) return [[key, end]];
-  return [
-    [from, until] as const,
-    ...(compareBytes(key, from) < 0 ? [[key, from] as const] : []),
-    ...(isBefore(until, end) ? [[until, end] as const] : []),
-  ];
 }
 
 async function toHits(

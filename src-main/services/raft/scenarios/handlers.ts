@@ -17,7 +17,7 @@ export function scenarioHandlers(
     streams: {
       'scenarios.play': {
         mode: 'latest',
-        open: ({ clusterId, ...play }, sink) => scenarios.play(cluster({ clusterId }), play, sink),
+        open: (input, sink) => scenarios.play(cluster(input), input.scenario, sink),
       },
     },
   };

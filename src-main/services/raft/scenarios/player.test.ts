@@ -55,7 +55,6 @@ async function play(names: string[] | null) {
       scenario: { id: 'empty', title: { en: '', zh: '' }, members: 3, steps: [] } as never,
       cluster,
       clock,
-      pauseMs: 0,
       wallClockMs: () => nowMs,
       onDone: () => {},
       sink: { push: (progress) => reports.push(progress), end },
@@ -65,7 +64,7 @@ async function play(names: string[] | null) {
 }
 
 it.each([
-  [['value', '12', 'probe', 'fill'], 'done', 1],
+  [['value', '12', 'probe'], 'done', 1],
   [['value', 'notes'], 'failed', 0],
   [null, 'failed', 0],
 ])('deletes its prefix only if all keys are its own: %j', async (names, state, deletions) => {

@@ -26,17 +26,9 @@ const POLL_MS = 250;
 const RESTORE_ATTEMPTS = 20;
 const RESTORE_PAUSE_MS = 1_000;
 
-export interface Pace {
-  /** The pause after each step. */
-  pauseMs: number;
-  /** Waits for `next` after each step. */
-  stepByStep?: boolean;
-}
-
 /** Runs one scenario on a local cluster, reports its progress, and restores the cluster afterwards. */
 export class ScenarioPlayer implements StreamSource {
   readonly #scenario: Scenario;
-  readonly #pace: Pace;
   readonly #stage: Stage;
   readonly #clock: Clock;
   readonly #sink: StreamSink<ScenarioProgress>;
@@ -55,33 +47,21 @@ export class ScenarioPlayer implements StreamSource {
   #resume = () => {};
   readonly #played: Promise<void>;
 
-  constructor(
-    options: Pace & {
-      scenario: Scenario;
-      cluster: ScenarioCluster;
-      clock: Clock;
-      wallClockMs: () => number;
-      sink: StreamSink<ScenarioProgress>;
-      /** Called after the attempt to restore the cluster, whether or not the scenario succeeded. */
-      onDone: () => void;
-    },
-  ) {
+  constructor(options: {
+    scenario: Scenario;
+    cluster: ScenarioCluster;
+    clock: Clock;
+    wallClockMs: () => number;
+    sink: StreamSink<ScenarioProgress>;
+    /** Called after the attempt to restore the cluster, whether or not the scenario succeeded. */
+    onDone: () => void;
+  }) {
     const { scenario, cluster, clock } = options;
     this.#scenario = scenario;
-    this.#pace = options;
     this.#clock = clock;
     this.#sink = options.sink;
     this.#onDone = options.onDone;
     this.#stage = Stage.of(cluster, clock, this.#ending.signal);
-    const { maxQuotaBytes } = scenario;
-    if (maxQuotaBytes !== undefined && (this.#stage.quotaBytes ?? Infinity) > maxQuotaBytes) {
-      const mib = Math.floor(maxQuotaBytes / 1024 / 1024);
-      throw failure(
-        'FailedPrecondition',
-        featuresMessage('scenarioQuota'),
-        featuresMessage('scenarioQuotaHint', { n: mib }),
-      );
-    }
     this.#startedAtMs = options.wallClockMs();
     this.#progress = {
       id: scenario.id,
@@ -129,8 +109,7 @@ export class ScenarioPlayer implements StreamSource {
       await this.#begin();
       for (const [i, step] of this.#scenario.steps.entries()) {
         await this.#playStep(i, step);
-        await this.#stage.delay(this.#pace.pauseMs);
-        if (this.#pace.stepByStep) await this.#waitAfter(i);
+        await this.#waitAfter(i);
       }
     } catch (error) {
       problem = errorMessage(error);
@@ -243,10 +222,6 @@ export class ScenarioPlayer implements StreamSource {
         const split = splitVote(view, this.#startedAtMs);
         return split && { splitTerm: String(split.term), candidates: split.candidates.join(', ') };
       }
-      case 'noSpace':
-        return yes(await this.#stage.hasNoSpaceAlarm());
-      case 'noAlarm':
-        return yes(!(await this.#stage.hasNoSpaceAlarm()));
       default:
         return this.#checkNode(until, this.#nodeOf(until.node), view);
     }

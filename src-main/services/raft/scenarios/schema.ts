@@ -30,9 +30,7 @@ const action = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('putUnconfirmed'), nodes: parts, value: z.string() }),
   /** Heals the cluster, and assigns the parts again, because the leader may have changed. */
   z.strictObject({ kind: z.literal('recast') }),
-  /** Puts until the cluster reports NOSPACE. */
-  z.strictObject({ kind: z.literal('fill') }),
-  z.strictObject({ kind: z.enum(['compact', 'defragment', 'disarm', 'heal', 'removeKeys']) }),
+  z.strictObject({ kind: z.literal('heal') }),
 ]);
 
 const condition = z.discriminatedUnion('kind', [
@@ -52,18 +50,13 @@ const condition = z.discriminatedUnion('kind', [
   /** A serializable read still returns this value. */
   z.strictObject({ kind: z.literal('staleRead'), node: part, value: z.string() }),
   z.strictObject({ kind: z.literal('reads'), node: part, value: z.string() }),
-  z.strictObject({ kind: z.enum(['noSpace', 'noAlarm']) }),
 ]);
 
-/** One file of resources/scenarios. */
-export const scenarioSchema = z.strictObject({
-  id: z.string().regex(/^[a-z][a-z-]{1,63}$/),
-  title: text,
-  summary: text,
+const heading = { id: z.string().regex(/^[a-z][a-z-]{1,63}$/), title: text, summary: text };
+
+const scenario = z.strictObject({
+  ...heading,
   members: z.number().int().min(1).max(7),
-  replacedBy: z.strictObject({ topic: z.string(), row: z.string() }).optional(),
-  /** The largest quota that the scenario can fill in reasonable time. */
-  maxQuotaBytes: z.number().int().positive().optional(),
   steps: z
     .array(
       z.strictObject({
@@ -79,7 +72,17 @@ export const scenarioSchema = z.strictObject({
     .min(1),
 });
 
-export type Scenario = z.output<typeof scenarioSchema>;
+/** An entry of the list that opens the experiment in a row of the store comparison. */
+const link = z.strictObject({
+  ...heading,
+  experiment: z.strictObject({ topic: z.string(), row: z.string() }),
+});
+
+/** One file of resources/scenarios. */
+export const entrySchema = z.union([scenario, link]);
+
+export type ScenarioEntry = z.output<typeof entrySchema>;
+export type Scenario = z.output<typeof scenario>;
 export type ScenarioStep = Scenario['steps'][number];
 export type Part = z.output<typeof part>;
 export type Action = z.output<typeof action>;

@@ -1,39 +1,42 @@
 import type { Clock } from '#base/clock.ts';
-import type { ScenarioInfo, ScenarioProgress } from '#contract/raft/scenarios.ts';
+import type { ScenarioInfo, ScenarioLink, ScenarioProgress } from '#contract/raft/scenarios.ts';
 import { featuresMessage } from '#messages/features.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { failure } from '../../shared/errors.ts';
 import { infoOf } from './load.ts';
-import { type Pace, ScenarioPlayer } from './player.ts';
-import type { Scenario } from './schema.ts';
+import { ScenarioPlayer } from './player.ts';
+import type { ScenarioEntry } from './schema.ts';
 import type { ScenarioCluster } from './stage.ts';
 
 /** Lists and runs scenarios, at most one per cluster. */
 export class ScenarioService {
-  readonly #load: () => Promise<Scenario[]>;
+  readonly #load: () => Promise<ScenarioEntry[]>;
   readonly #clock: Clock;
   readonly #wallClockMs: () => number;
   /** By cluster id. */
   readonly #playing = new Map<string, ScenarioPlayer>();
 
-  constructor(load: () => Promise<Scenario[]>, times: { clock: Clock; wallClockMs: () => number }) {
+  constructor(
+    load: () => Promise<ScenarioEntry[]>,
+    times: { clock: Clock; wallClockMs: () => number },
+  ) {
     this.#load = load;
     this.#clock = times.clock;
     this.#wallClockMs = times.wallClockMs;
   }
 
-  async list(): Promise<ScenarioInfo[]> {
+  async list(): Promise<(ScenarioInfo | ScenarioLink)[]> {
     return (await this.#load()).map(infoOf);
   }
 
   /** Starts a scenario. Closing the stream stops it, and the cluster is restored in either case. */
   async play(
     cluster: ScenarioCluster,
-    { scenario: id, ...pace }: { scenario: string } & Pace,
+    id: string,
     sink: StreamSink<ScenarioProgress>,
   ): Promise<StreamSource> {
     const scenario = (await this.#load()).find((one) => one.id === id);
-    if (scenario === undefined)
+    if (scenario === undefined || 'experiment' in scenario)
       throw failure('NotFound', featuresMessage('unknownScenario', { id }));
     if (this.#playing.has(cluster.id)) {
       throw failure('FailedPrecondition', featuresMessage('scenarioRunning'));
@@ -41,7 +44,6 @@ export class ScenarioService {
     const onDone = () => void this.#playing.delete(cluster.id);
     const player = new ScenarioPlayer({
       scenario,
-      ...pace,
       cluster,
       sink,
       onDone,

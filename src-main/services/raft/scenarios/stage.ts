@@ -3,7 +3,6 @@ import type { Clock } from '#base/clock.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { RaftView } from '#contract/raft/raft.ts';
 import { featuresMessage } from '#messages/features.ts';
-import { AlarmRequest_AlarmAction, AlarmType } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
@@ -19,14 +18,12 @@ export const SCENARIO_PREFIX = 'raftdeck-scenario/';
 /** The key that read probes use. */
 export const PROBE_KEY = `${SCENARIO_PREFIX}value`;
 /** The keys that scenarios write. An interrupted scenario leaves them behind. */
-const OWN_KEY = new RegExp(`^${SCENARIO_PREFIX}(value|probe|fill|\\d+)$`);
+const OWN_KEY = new RegExp(`^${SCENARIO_PREFIX}(value|probe|\\d+)$`);
 const PUTS_AT_A_TIME = 256;
 const PUT_ATTEMPTS = 10;
 const PUT_PAUSE_MS = 500;
 /** A healthy member responds well within this time. */
 const PROBE_TIMEOUT_MS = 1_500;
-const FILL_VALUE_BYTES = 512 * 1024;
-const MAX_FILLS = 400;
 const ELECTION_MS = 1_000;
 
 /** The parts of a cluster that scenarios use. */
@@ -71,17 +68,12 @@ export class Stage {
     return can(this.#cluster.monitor.summary(), 'faults');
   }
 
-  get quotaBytes(): number | null {
-    return this.#cluster.supervisor?.definition.quotaBytes ?? null;
-  }
-
   take(view: RaftView): void {
     this.#view = view;
   }
 
   /** Performs an action. `nodes` are the member names for the action's parts. */
   async act(action: Action, nodes: readonly string[], signal: AbortSignal): Promise<void> {
-    const { etcd, raft } = this.#cluster;
     switch (action.kind) {
       case 'kill':
       case 'start':
@@ -102,27 +94,9 @@ export class Stage {
       case 'putUnconfirmed':
         for (const node of nodes) await this.writeProblem(node, PROBE_KEY, action.value);
         return;
-      case 'fill':
-        return this.#fill(signal);
-      case 'compact': {
-        const { header } = await etcd.range({ key: Buffer.from(PROBE_KEY), countOnly: true });
-        await etcd.compact({ revision: header?.revision ?? 0, physical: true });
-        return;
-      }
-      case 'defragment':
-        for (const endpoint of etcd.endpoints) await etcd.defragment(endpoint);
-        return;
-      case 'disarm':
-        for (const { memberID, alarm } of (await etcd.alarms()).alarms) {
-          const off = AlarmRequest_AlarmAction.DEACTIVATE;
-          await etcd.alarm({ action: off, memberID, alarm });
-        }
-        return;
       case 'heal':
       case 'recast':
-        return raft.heal();
-      case 'removeKeys':
-        return this.removeKeys();
+        return this.#cluster.raft.heal();
     }
   }
 
@@ -137,7 +111,7 @@ export class Stage {
       if (pid === null && this.#killed.has(name)) await this.#start(name);
     }
     this.#killed.clear();
-    await this.removeKeys();
+    await this.#removeKeys();
   }
 
   /** Throws FailedPrecondition if the prefix has a key that no scenario writes. */
@@ -156,7 +130,7 @@ export class Stage {
     this.#ownsPrefix = true;
   }
 
-  async removeKeys(): Promise<void> {
+  async #removeKeys(): Promise<void> {
     if (!this.#ownsPrefix) return;
     const key = Buffer.from(SCENARIO_PREFIX);
     await this.#cluster.etcd.deleteRange({ key, rangeEnd: prefixEnd(key) });
@@ -187,11 +161,6 @@ export class Stage {
       .rangeAt(this.#urlOf(node), request, limits)
       .catch(() => null);
     return answer?.kvs[0]?.value.toString() ?? null;
-  }
-
-  async hasNoSpaceAlarm(): Promise<boolean> {
-    const { alarms } = await this.#cluster.etcd.alarms();
-    return alarms.some(({ alarm }) => alarm === AlarmType.NOSPACE);
   }
 
   async #process(kind: 'kill' | 'start' | 'pause' | 'resume', node: string): Promise<void> {
@@ -278,22 +247,6 @@ export class Stage {
       await this.delay(PUT_PAUSE_MS);
       signal.throwIfAborted();
     }
-  }
-
-  async #fill(signal: AbortSignal): Promise<void> {
-    const value = Buffer.alloc(FILL_VALUE_BYTES, 'x');
-    for (let i = 0; i < MAX_FILLS; i++) {
-      signal.throwIfAborted();
-      const key = Buffer.from(`${SCENARIO_PREFIX}fill`);
-      const problem = await this.#putOne({ key, value }, signal).then(
-        () => null,
-        (error: unknown) => error,
-      );
-      if (problem === null) continue;
-      if (problem instanceof RemoteError && problem.code === 'NoSpace') return;
-      throw problem;
-    }
-    throw failure('FailedPrecondition', featuresMessage('quotaNotReached'));
   }
 
   get #electionMs(): number {

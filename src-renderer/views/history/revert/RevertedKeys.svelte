@@ -50,7 +50,6 @@ const values = new Latest(async () => {
       clusterId,
       key,
       revision: untrack(() => check.checkedAt),
-      omitsLeaseTtl: true,
     }),
     client.call('history.values', { clusterId, key, revision: reverted }),
   ]);

@@ -12,7 +12,7 @@ function setup(kept: DraftStore['load'] = async () => [], stored = '{"a":1}') {
   const fake = new FakeClient();
   const value = utf8Encode(stored);
   const numbers = { createRevision: 1, modRevision: 5, version: 1, revision: 9 };
-  const rest = { ...numbers, lease: null, leaseTtl: null, valueBytes: value.length };
+  const rest = { ...numbers, lease: null, valueBytes: value.length };
   fake.answer('keys.get', ({ key }) => ({ key, value, ...rest }));
   fake.answer('keys.list', () => ({ rows: [], count: 0, revision: 9, next: null }));
   fake.answer('keys.putAll', () => ({ revisions: [10], transactions: 1, stop: null }));

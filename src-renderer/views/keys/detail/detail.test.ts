@@ -255,7 +255,6 @@ describe('the history of a key', () => {
       key,
       value: bytes(value(revision)),
       valueBytes: 1,
-      leaseTtl: null,
       revision,
     });
   }

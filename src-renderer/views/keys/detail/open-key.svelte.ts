@@ -89,7 +89,7 @@ export class OpenKey {
     try {
       // The pane reads the lease itself, after it has shown the value.
       const revision = this.pinned ?? undefined;
-      const input = { clusterId: this.#clusterId, key, revision, omitsLeaseTtl: true };
+      const input = { clusterId: this.#clusterId, key, revision };
       const detail = await this.#client.call('keys.get', input, { signal: abort.signal });
       if (abort.signal.aborted) return;
       if (detail !== null) this.seen.add(key);

@@ -65,7 +65,6 @@ const compare: MenuItem = $derived({
   run: () => {
     const revision = browser.past === null ? {} : { rev: String(browser.past) };
     app.navigate('diff', {
-      mode: 'compare',
       prefix: displayBytes(browser.search.typed().prefix),
       ...revision,
     });

@@ -23,9 +23,8 @@ export function copyToCluster(app: AppContext, { browser }: KeysModel, scope: Bu
 }
 
 function copyParams(scope: BulkScope): Record<string, string> {
-  const copy = { mode: 'compare', copy: '1' };
   const [key, ...others] = scope.kind === 'keys' ? scope.keys : [];
-  if (key !== undefined && others.length === 0) return { ...copy, key: displayBytes(key) };
-  if (scope.kind !== 'prefix' || scope.rangeEnd) return { ...copy, ...scopeParams(scope) };
-  return { ...copy, prefix: displayBytes(scope.prefix) };
+  if (key !== undefined && others.length === 0) return { copy: '1', key: displayBytes(key) };
+  if (scope.kind !== 'prefix' || scope.rangeEnd) return { copy: '1', ...scopeParams(scope) };
+  return { copy: '1', prefix: displayBytes(scope.prefix) };
 }

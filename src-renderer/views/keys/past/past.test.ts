@@ -14,7 +14,6 @@ const detail = (value: string, modRevision: number): KeyDetail => ({
   lease: null,
   valueBytes: value.length,
   value: bytes(value),
-  leaseTtl: null,
   revision: modRevision,
 });
 

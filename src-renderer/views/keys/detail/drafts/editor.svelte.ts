@@ -127,7 +127,7 @@ export class Editor {
   async refresh(draft: Draft): Promise<void> {
     const at = ++this.#observations;
     // Reading the lease takes another round trip, during which a busy key may change again.
-    const input = { clusterId: this.clusterId, key: draft.key, omitsLeaseTtl: true };
+    const input = { clusterId: this.clusterId, key: draft.key };
     await this.observe(draft, await this.#client.call('keys.get', input), at);
   }
 

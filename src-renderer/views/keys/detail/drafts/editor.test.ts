@@ -19,7 +19,6 @@ function detail(key: string, value: string | Uint8Array, modRevision = 5): KeyDe
     modRevision,
     version: 1,
     lease: null,
-    leaseTtl: null,
     revision: modRevision,
   };
 }

@@ -19,7 +19,7 @@ export const systemClock: Clock = {
           ? setTimeout(wait, MAX_TIMEOUT_MS, leftMs - MAX_TIMEOUT_MS)
           : setTimeout(callback, leftMs);
     };
-    // A deadline may have passed already, and Node 21 and later print a warning for a negative delay.
+    // A deadline may have passed already, and Node prints a warning for a negative delay.
     wait(Math.max(0, delayMs));
     return () => clearTimeout(timer);
   },

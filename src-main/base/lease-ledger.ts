@@ -113,13 +113,7 @@ export function readLedgers(pauseFile: string): Ledger[] {
 }
 
 export function groupByLease(holds: readonly Hold[]): Map<string, Hold[]> {
-  const groups = new Map<string, Hold[]>();
-  for (const hold of holds) {
-    const group = groups.get(hold.id);
-    if (group === undefined) groups.set(hold.id, [hold]);
-    else group.push(hold);
-  }
-  return groups;
+  return Map.groupBy(holds, ({ id }) => id);
 }
 
 /** Returns true if the client may still be counting down the long TTL. */

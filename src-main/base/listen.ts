@@ -17,7 +17,7 @@ export interface BindAddress {
 
 export type ListenErrorCode = 'PortInUse' | 'ListenFailed';
 
-/** The size of sun_path, less its terminator. Node.js 20 silently truncates a longer path. */
+/** The size of sun_path, less its terminator. Node's own error for a longer path does not name the cause. */
 const MAX_PATH_BYTES = process.platform === 'linux' ? 107 : 103;
 
 /** Replaces a socket file that a crashed process left, but no other file. Throws CodedError<ListenErrorCode>. */

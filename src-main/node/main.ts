@@ -106,30 +106,26 @@ async function serve(
   const { io, faults } = ioFor(config, clock, counters, tls.peers, logger);
   const opened = await openNode(config, io, logger);
   await tidyDataDir(config, logger);
-  let fail: (error: unknown) => void = () => {};
-  const failed = new Promise<number>((resolve) => {
-    fail = (error) => {
-      logger.error('node stopped after a fatal error', {
-        reason: errorMessage(error),
-        stack: error instanceof Error ? error.stack : undefined,
-      });
-      printError(error);
-      resolve(EXIT_FAILURE);
-    };
-  });
+  const failed = Promise.withResolvers<number>();
+  const fail = (error: unknown) => {
+    logger.error('node stopped after a fatal error', {
+      reason: errorMessage(error),
+      stack: error instanceof Error ? error.stack : undefined,
+    });
+    printError(error);
+    failed.resolve(EXIT_FAILURE);
+  };
   // On a full disk LMDB rejects promises that nothing handles, possibly while the node is still starting.
   const end = (error: unknown) => {
     fail(error);
     process.exit(EXIT_FAILURE);
   };
   process.once('uncaughtException', end);
-  let leave: () => void = () => {};
-  const removed = new Promise<number>((resolve) => {
-    leave = () => {
-      printError(new CodedError('MemberRemoved', 'this member was removed from the cluster'));
-      resolve(EXIT_OK);
-    };
-  });
+  const removed = Promise.withResolvers<number>();
+  const leave = () => {
+    printError(new CodedError('MemberRemoved', 'this member was removed from the cluster'));
+    removed.resolve(EXIT_OK);
+  };
   const node = new NodeServer({
     ...io,
     config,
@@ -156,7 +152,7 @@ async function serve(
     reportListening(config, logger);
     onServing?.(node);
     const stopped = stopSignal(logger).then(() => EXIT_OK);
-    const code = await Promise.race([failed, removed, stopped]);
+    const code = await Promise.race([failed.promise, removed.promise, stopped]);
     // After a fatal error nothing more may be written, not even during shutdown.
     if (code === EXIT_FAILURE) process.exit(code);
     return code;

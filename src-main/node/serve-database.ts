@@ -57,13 +57,11 @@ async function serveOnce(
   previous: Handover | undefined,
 ): Promise<End> {
   const { config, logger, clock } = deps;
-  let onReset: OnReset = () => {};
-  const reset = new Promise<'reset'>((resolve) => {
-    onReset = (reason, cause) => {
-      logger.error(RESET_MESSAGES[cause], { reason });
-      resolve('reset');
-    };
-  });
+  const reset = Promise.withResolvers<'reset'>();
+  const onReset: OnReset = (reason, cause) => {
+    logger.error(RESET_MESSAGES[cause], { reason });
+    reset.resolve('reset');
+  };
   const node = await DatabaseNode.open({ config, url, clock, logger, onReset, previous });
   const secrets = await openSecrets(config, clock);
   // Each node needs new counters, because the call counters reference the methods that serve them.
@@ -72,7 +70,7 @@ async function serveOnce(
   try {
     const listener = await listenForClients(node, { ...deps, secrets, counters });
     reportListening(config, logger);
-    const end = await Promise.race([stopped, reset]);
+    const end = await Promise.race([stopped, reset.promise]);
     await listener.stop(end === 'reset' ? 0 : STOP_GRACE_MS);
     return end === 'reset' ? { handover: node.handover } : end;
   } finally {

@@ -3,6 +3,8 @@
  * other code calls `EtcdConnection.mayBe` or the functions below.
  */
 
+import { compareVersions } from '#base/version.ts';
+
 /** An inclusive range. A null upper bound includes all later versions. */
 export type VersionRange = readonly [from: string, to: string | null];
 
@@ -279,22 +281,8 @@ export function findFix(fact: EtcdFact, version: string): string | null {
   return last?.replace(/\d+$/, (patch) => String(Number(patch) + 1)) ?? null;
 }
 
-/** Returns "3.5" for "3.5.21". */
-export function minorOf(version: string): string {
-  return version.split('.', 2).join('.');
-}
-
-export function compareVersions(a: string, b: string): number {
-  return ordinal(a) - ordinal(b);
-}
-
 function overlap(a: VersionRange, b: VersionRange): boolean {
-  return ordinal(a[0]) <= ordinal(b[1]) && ordinal(b[0]) <= ordinal(a[1]);
-}
-
-/** "3.6.0-rc.1" counts as 3.6.0. */
-function ordinal(version: string | null): number {
-  if (version === null) return Number.POSITIVE_INFINITY;
-  const [major = 0, minor = 0, patch = 0] = version.split(/[.+-]/).map(Number);
-  return (major * 1_000 + minor) * 1_000 + patch;
+  const startsInTime = ([from]: VersionRange, [, to]: VersionRange) =>
+    to === null || compareVersions(from, to) <= 0;
+  return startsInTime(a, b) && startsInTime(b, a);
 }

@@ -213,12 +213,11 @@ export class VerifiedLink implements Disposable {
 
   /** Fails with the outcome "unsent" as soon as a silent transport is replaced, so that the caller can use the next. */
   async #untilReplaced(step: Promise<void>): Promise<void> {
-    let fail = (): void => {};
-    await new Promise<void>((resolve, reject) => {
-      fail = () => reject(connectionClosed(this.#endpoint.address));
-      this.onReplaced.add(fail);
-      step.then(resolve, reject);
-    }).finally(() => this.onReplaced.delete(fail));
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const fail = () => reject(connectionClosed(this.#endpoint.address));
+    this.onReplaced.add(fail);
+    step.then(resolve, reject);
+    await promise.finally(() => this.onReplaced.delete(fail));
   }
 
   /** Connects a transport, and identifies and admits its cluster, unless that has been done. */

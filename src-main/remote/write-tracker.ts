@@ -3,7 +3,6 @@
  * have been reworded, or come from a read that followed a successful write.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Disposable } from '#base/disposable.ts';
 import type { WriteOutcome } from '#contract/errors.ts';
 import {
   type AlarmRequest,
@@ -19,10 +18,8 @@ const READS =
   /^(Range|Status|Hash|HashKV|Check|Authenticate|AuthStatus|LeaseTimeToLive|LeaseLeases|(Member|User|Role|Version)(List|Get))$/;
 
 const current = new AsyncLocalStorage<WriteTracker | undefined>();
-/** The storage slows every promise down in Node.js 20, so it is enabled only while a tracker is in use. */
-const active = new Set<WriteTracker>();
 
-export class WriteTracker implements Disposable {
+export class WriteTracker {
   /** The writes that are in flight or have no conclusive response. */
   #unknown = 0;
   #applied = 0;
@@ -31,7 +28,6 @@ export class WriteTracker implements Disposable {
 
   /** Runs `work`, and tracks the writes of everything that it starts. */
   run<T>(work: () => T): T {
-    active.add(this);
     return current.run(this, work);
   }
 
@@ -60,10 +56,6 @@ export class WriteTracker implements Disposable {
       if (aftermath === 'applied') this.#unreadable++;
       throw error;
     }
-  }
-
-  dispose(): void {
-    if (active.delete(this) && active.size === 0) current.disable();
   }
 }
 

@@ -37,8 +37,7 @@ type CurrentProcess = Pick<
   NodeJS.Process,
   'platform' | 'execPath' | 'execArgv' | 'env' | 'send'
 > & {
-  /** Since Node 22.15. */
-  execve?: (file: string, args: string[], env: NodeJS.ProcessEnv) => void;
+  execve: (file: string, args: string[], env: NodeJS.ProcessEnv) => void;
 };
 
 /** A path that names an inherited file descriptor, as a shell's `<(command)` does. */
@@ -46,18 +45,18 @@ const DESCRIPTOR_PATH = /\/(dev|proc\/self)\/fd\//;
 
 /**
  * Replaces this process with a node that has these settings, because V8 and the allocator read them only at startup.
- * Without them a busy node on Node 24 uses nearly twice the private memory. Returns if the system cannot do that, or if
+ * Without them a busy node uses nearly twice the private memory. Returns if the system cannot do that, or if
  * it would lose the user's own Node flags or a file descriptor other than the standard three.
  */
 export function replaceWithNode(
   entry: string,
   args: string[],
-  self: CurrentProcess = process,
+  self = process as CurrentProcess,
 ): void {
   if (self.platform === 'win32' || self.execArgv.length > 0 || self.send !== undefined) return;
   if ([...args, ...Object.values(self.env)].some((text = '') => DESCRIPTOR_PATH.test(text))) return;
   const command = [self.execPath, ...NODE_EXEC_ARGV, entry, ...args];
-  self.execve?.(self.execPath, command, nodeRuntimeEnvironment(self.env));
+  self.execve(self.execPath, command, nodeRuntimeEnvironment(self.env));
 }
 
 /** Returns whether the executable still exists after the app quits. An AppImage unmounts its files on exit. */

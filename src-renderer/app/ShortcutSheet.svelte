@@ -17,14 +17,13 @@ const groups = $derived.by((): [string, Row[]][] => {
   const map = new Map<string, Row[]>();
   for (const shortcut of app.shortcuts.list()) {
     const group = shortcut.group();
-    const rows = map.get(group) ?? [];
+    const rows = map.getOrInsert(group, []);
     const label = shortcut.label();
     const keys = app.shortcuts.display(shortcut.keys);
     // The shortcuts of one action share a row.
     const row = rows.find((one) => one.label === label);
     if (row === undefined) rows.push({ keys: [keys], label });
     else row.keys.push(keys);
-    map.set(group, rows);
   }
   map.set(t('shortcuts.groupLists'), [
     { keys: ['↑', '↓'], label: t('shortcuts.move') },

@@ -6,7 +6,7 @@
 import { writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';
-import { compareVersions } from '#remote/etcd-facts.ts';
+import { compareVersions } from '#base/version.ts';
 import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
 import { inParallel } from '#services/shared/parallel.ts';
 import type { ClusterOptions } from '../support/cluster.ts';

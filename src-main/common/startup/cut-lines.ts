@@ -20,7 +20,7 @@ function listEndings(): Map<string, Set<string>> {
     const shortest = Math.max(MIN_KNOWN_CHARS, Math.ceil(phrase.length * MIN_KNOWN_SHARE));
     for (let length = shortest; length < phrase.length; length++) {
       const known = phrase.slice(0, length);
-      endings.set(known, (endings.get(known) ?? new Set<string>()).add(phrase.slice(length)));
+      endings.getOrInsertComputed(known, () => new Set()).add(phrase.slice(length));
     }
   }
   return endings;

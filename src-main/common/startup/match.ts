@@ -40,10 +40,10 @@ export function after(entries: Entry[], test: (entry: Entry) => boolean): Entry[
 const knownRules = new WeakMap<Entry, Rule | undefined>();
 
 export function ruleOf(entry: Entry): Rule | undefined {
-  if (!knownRules.has(entry)) {
-    knownRules.set(entry, findRuleOfCutLine(entry) ?? findRule(spellOutFields(entry)));
-  }
-  return knownRules.get(entry);
+  return knownRules.getOrInsertComputed(
+    entry,
+    () => findRuleOfCutLine(entry) ?? findRule(spellOutFields(entry)),
+  );
 }
 
 function findRule(message: string): Rule | undefined {

@@ -170,8 +170,7 @@ function groupByRule(entries: Entry[], current: Entry[], outcome: Outcome): Map<
       (rule.kind === 'resource' && (isRoutine || !sinceProgress.has(entry))) ||
       (rule.kind === 'connection' && outcome === 'serving' && !sinceConnected.has(entry));
     if (isOvercome) continue;
-    if (!found.has(rule)) found.set(rule, []);
-    found.get(rule)?.push(entry);
+    found.getOrInsert(rule, []).push(entry);
   }
   return found;
 }

@@ -73,8 +73,7 @@ export function findItemName(
   container: ValueNode,
   isSecret: IsSecret,
 ): string | null {
-  const names = itemNames.get(container) ?? listItemNames(container, isSecret);
-  itemNames.set(container, names);
+  const names = itemNames.getOrInsertComputed(container, () => listItemNames(container, isSecret));
   return names.get(member) ?? null;
 }
 

@@ -89,7 +89,7 @@ function claimsByLease(locks: readonly Lock[]): Map<string | null, Claim[]> {
   const claims = new Map<string | null, Claim[]>();
   for (const lock of locks) {
     for (const [position, { lease, client }] of [lock.holder, ...lock.waiters].entries()) {
-      claims.set(lease, [...(claims.get(lease) ?? []), { lock, position, client }]);
+      claims.getOrInsert(lease, []).push({ lock, position, client });
     }
   }
   return claims;

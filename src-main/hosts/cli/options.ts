@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { parseDurationMs } from '#base/duration.ts';
 import { expandHome } from '#base/fs/home.ts';
 import { readAddress } from '#contract/clusters/address.ts';
 
@@ -9,7 +10,6 @@ export const DATA_DIR_HELP =
   "data folder (default: $RAFTDECK_DATA_DIR, else the system's application data folder)";
 export const CONFIRM_HELP = 'name of the cluster, if it requires confirmation';
 export const ESCAPES_HELP = 'read and print keys and values with \\n, \\t, \\\\ and \\xNN escapes';
-const MS_PER_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 const MAX_DURATION_MS = 2 ** 31 - 1;
 
 /** Rejects the empty string that a shell substitutes for an unset variable. */
@@ -76,12 +76,10 @@ export function addTimeouts(command: Command): Command {
     .addOption(new Option('--dial-timeout <duration>').argParser(durationMs).hideHelp());
 }
 
-/** Parses a duration as Go does. */
+/** Parses a positive Go duration into whole milliseconds. */
 export function durationMs(text: string): number {
-  const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/gy)];
-  const ms = parts.reduce((sum, [, n, unit = '']) => sum + Number(n) * (MS_PER_UNIT[unit] ?? 0), 0);
-  const isComplete = parts.map(([part]) => part).join('') === text;
-  if (isComplete && ms > 0) return Math.min(Math.ceil(ms), MAX_DURATION_MS);
+  const ms = parseDurationMs(text);
+  if (ms !== null && ms > 0) return Math.min(Math.ceil(ms), MAX_DURATION_MS);
   throw new InvalidArgumentError('It must be a duration such as 500ms, 5s or 1m30s.');
 }
 

@@ -81,6 +81,7 @@ it.each<[string, object]>([
   ['keys get --prefix=/a', { args: ['/a'], prefix: true }],
   ['keys search --prefix /a text', { args: ['text', '/a'] }],
   ['keys search text /a --prefix', { args: ['text', '/a'] }],
+  ['keys get /a --command-timeout .5s', { commandTimeout: 500 }],
   ['keys get /a --command-timeout 1m1.5s', { commandTimeout: 61_500 }],
   ['clusters stop --cluster dev', { args: ['dev'] }],
   ['nodes kill n1 --cluster dev', { args: ['dev', 'n1'] }],

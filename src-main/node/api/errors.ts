@@ -1,8 +1,8 @@
 import { CodedError } from '#base/errors.ts';
+import { compareVersions } from '#base/version.ts';
 import type { NodeErrorCode } from '../errors.ts';
 import type { CallContext } from '../rpc/service.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
-import { compareVersions } from '../version.ts';
 
 /** Errors that only the API layer raises. */
 export const API_ERROR_CODES = ['BadLeaderTransferee'] as const;

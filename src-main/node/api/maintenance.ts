@@ -1,4 +1,5 @@
 import { ETCD_RELEASE } from '#base/etcd-release.ts';
+import { minorOf } from '#base/version.ts';
 import {
   type AlarmRequest,
   AlarmRequest_AlarmAction,
@@ -20,7 +21,7 @@ import {
   serverStream,
   unary,
 } from '../rpc/service.ts';
-import { ETCD_API_VERSION, minorVersion } from '../version.ts';
+import { ETCD_API_VERSION } from '../version.ts';
 import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import type { ApiDeps } from './deps.ts';
@@ -149,7 +150,7 @@ class MaintenanceApi {
       throw apiError('WrongDowngradeVersionFormat');
     }
     if (!isCancel) throw apiError('InvalidDowngradeTargetVersion');
-    return { header: this.#backend.header(), version: minorVersion(this.#clusterVersion) };
+    return { header: this.#backend.header(), version: minorOf(this.#clusterVersion) };
   }
 
   /** As in etcd, only the leader accepts this call. etcdctl finds the leader among its endpoints. */

@@ -74,9 +74,7 @@ export class ReadScheduler {
 
   #wait(waiting: Waiting): void {
     const { peer } = waiting.reader;
-    const others = this.#waiting.get(peer);
-    if (others === undefined) this.#waiting.set(peer, [waiting]);
-    else others.push(waiting);
+    this.#waiting.getOrInsert(peer, []).push(waiting);
     this.#scheduleNext(RETRY_MS);
   }
 

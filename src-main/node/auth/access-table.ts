@@ -91,13 +91,10 @@ export class AccessTable {
   }
 
   permissionsOf(name: string): KeyPermissions {
-    let permissions = this.#permissions.get(name);
-    if (permissions === undefined) {
+    return this.#permissions.getOrInsertComputed(name, () => {
       const roles = this.user(name)?.roles.map((role) => this.#roles.get(role)) ?? [];
-      permissions = new KeyPermissions(roles.filter((role) => role !== undefined));
-      this.#permissions.set(name, permissions);
-    }
-    return permissions;
+      return new KeyPermissions(roles.filter((role) => role !== undefined));
+    });
   }
 
   /**

@@ -1,5 +1,6 @@
 /* Presents the state as etcd's buckets, which README.md lists. */
 import { compareBytes, idToHex } from '#base/bytes.ts';
+import { compareVersions } from '#base/version.ts';
 import { AlarmMember, type Member } from '#proto/etcd/rpc.ts';
 import { compactedRows } from '../mvcc/compacted-rows.ts';
 import { Pacer } from '../mvcc/pacer.ts';
@@ -20,7 +21,6 @@ import {
   encodeLease,
 } from '../storage/schema/small-tables.ts';
 import type { RangeBounds, StateView } from '../storage/types.ts';
-import { compareVersions } from '../version.ts';
 import { etcdKeyRow, etcdRevision } from './etcd-rows.ts';
 import type { BoltBucket, BoltRow } from './writer.ts';
 

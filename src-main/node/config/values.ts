@@ -1,4 +1,5 @@
 import { unescape as unescapeUrl } from 'node:querystring';
+import { parseDurationMs } from '#base/duration.ts';
 import { ConfigError } from './errors.ts';
 
 export interface Address {
@@ -128,31 +129,13 @@ export function boolean(value: string): boolean {
   return TRUE.has(value);
 }
 
-const UNITS_MS: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  µs: 1e-3,
-  μs: 1e-3,
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-};
 /** The longest duration of Go, about 292 years. */
 const MAX_DURATION_MS = 2 ** 63 / 1e6;
 
-/** Longer text is rejected before parsing, because a long run of digits makes the pattern slow. */
-const MAX_DURATION_CHARS = 100;
-
 /** Parses a Go duration, such as 1h30m, 1.5s or 0, into milliseconds. Rejects negative durations. */
 export function duration(value: string): number {
-  if (/^[+-]?0$/.test(value)) return 0;
-  const text = value.length > MAX_DURATION_CHARS ? '' : value;
-  const parts = [...text.matchAll(/(\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g)];
-  if (parts.length === 0 || parts.map((part) => part[0]).join('') !== value) {
-    throw new ConfigError('it must be a duration such as 30s, 10m or 1h30m');
-  }
-  const ms = parts.reduce((sum, p) => sum + Number(p[1]) * (UNITS_MS[p[2] as string] as number), 0);
+  const ms = parseDurationMs(value);
+  if (ms === null) throw new ConfigError('it must be a duration such as 30s, 10m or 1h30m');
   if (ms > MAX_DURATION_MS) throw new ConfigError('it must be at most 2562047h');
   return ms;
 }
@@ -164,9 +147,7 @@ export function parseInitialCluster(value: string): InitialMember[] {
     const at = part.indexOf('=');
     if (at <= 0) throw new ConfigError(`"${part}" is not of the form name=http://host:port`);
     const name = part.slice(0, at).trim();
-    const known = members.get(name) ?? [];
-    known.push(...urls(part.slice(at + 1)));
-    members.set(name, known);
+    members.getOrInsert(name, []).push(...urls(part.slice(at + 1)));
   }
   return [...members].map(([name, peerUrls]) => ({ name, peerUrls }));
 }

@@ -28,12 +28,10 @@ async function readOwn(backend: Backend): Promise<void> {
 /** Runs a linearizable read with its own timeout, because an aborted read may never settle. */
 export async function readWithQuorum(backend: Backend): Promise<void> {
   if (backend.status().leader === 0n) throw apiError('NoLeader');
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(apiError('Timeout')), READ_TIMEOUT_MS);
-  });
+  const late = Promise.withResolvers<never>();
+  const timer = setTimeout(() => late.reject(apiError('Timeout')), READ_TIMEOUT_MS);
   const read = backend.linearizableRead(AbortSignal.timeout(READ_TIMEOUT_MS));
-  await Promise.race([read, late]).finally(() => clearTimeout(timer));
+  await Promise.race([read, late.promise]).finally(() => clearTimeout(timer));
 }
 
 async function isUncorrupted({ state }: Backend): Promise<void> {

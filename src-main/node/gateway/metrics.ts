@@ -1,5 +1,6 @@
 import { ETCD_RELEASE } from '#base/etcd-release.ts';
 import { GRPC_STATUS_NAMES } from '#base/grpc-status.ts';
+import { minorOf } from '#base/version.ts';
 import { reportedQuotaBytes } from '../alarm/quota.ts';
 import type { Backend } from '../api/backend.ts';
 import type { DatabaseMetrics } from '../metrics/database-stats.ts';
@@ -9,7 +10,7 @@ import type { SnapshotTimes } from '../metrics/snapshot-times.ts';
 import { MetricsText, type Sample } from '../metrics/text.ts';
 import type { PeerCount, PeerTraffic } from '../peer/traffic.ts';
 import type { CallCounts, MethodCount } from '../rpc/call-counts.ts';
-import { minorVersion, NODE_VERSION } from '../version.ts';
+import { NODE_VERSION } from '../version.ts';
 import { addDatabaseMetrics } from './database-metrics.ts';
 import { addEventMetrics } from './event-metrics.ts';
 import { addProcessMetrics } from './process-metrics.ts';
@@ -88,7 +89,7 @@ function addServerMetrics(text: MetricsText, backend: Backend): void {
   const cluster = backend.state.clusterVersion();
   if (cluster === undefined) return;
   one('etcd_cluster_version', 'Version that all members support.', {
-    cluster_version: minorVersion(cluster),
+    cluster_version: minorOf(cluster),
   });
 }
 

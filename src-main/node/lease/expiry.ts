@@ -161,9 +161,7 @@ export class LeaseClock implements LeaseEvents {
   whenSettled(id: bigint): Promise<void> {
     if (!this.#leases.has(id)) return Promise.resolve();
     return new Promise((resolve) => {
-      const waiting = this.#waiting.get(id);
-      if (waiting === undefined) this.#waiting.set(id, [resolve]);
-      else waiting.push(resolve);
+      this.#waiting.getOrInsert(id, []).push(resolve);
     });
   }
 

@@ -11,8 +11,7 @@ export class SnapshotTimes {
   readonly receive = new Map<bigint, LatencyHistogram>();
 
   observeTransfer(direction: 'send' | 'receive', member: bigint, ms: number): void {
-    const times = this[direction].get(member) ?? doublingHistogram(100, 10);
-    this[direction].set(member, times);
+    const times = this[direction].getOrInsertComputed(member, () => doublingHistogram(100, 10));
     times.observe(ms);
   }
 }

@@ -18,9 +18,7 @@ export class WatcherIndex<T extends { readonly range: MvccRange }> {
     const { key, end } = watcher.range;
     if (end === undefined) {
       const name = latin1(key);
-      const same = this.#keys.get(name);
-      if (same === undefined) this.#keys.set(name, new Set([watcher]));
-      else same.add(watcher);
+      this.#keys.getOrInsertComputed(name, () => new Set()).add(watcher);
     } else if (!isEmptyRange(watcher.range)) {
       this.#ranges.add(key, isOpenEnd(end) ? undefined : end, watcher);
     }

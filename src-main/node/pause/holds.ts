@@ -35,7 +35,7 @@ export class Holds {
     if (hold === undefined || isGrant) {
       if (this.size >= (isGrant ? MAX_HOLDS / 2 : MAX_HOLDS)) return undefined;
       hold = { id, ttl, sinceMs: nowMs, isGranter: isGrant, isRenewed: false };
-      this.#open.set(peer, (this.#open.get(peer) ?? new Map<string, Hold>()).set(id, hold));
+      this.#open.getOrInsertComputed(peer, () => new Map()).set(id, hold);
     }
     hold.isRenewed ||= !isGrant;
     this.#all.set(hold, { usedAtMs: nowMs, key: peer });

@@ -17,15 +17,11 @@ export class PeerTraffic {
 
   /** Returns the counters for a member, creating them if necessary. */
   of(id: bigint): PeerCount {
-    const known = this.#counts.get(id);
-    if (known !== undefined) return known;
-    const count = {
+    return this.#counts.getOrInsertComputed(id, () => ({
       sentBytes: 0,
       receivedBytes: 0,
       lostFrames: 0,
       disconnects: 0,
-    };
-    this.#counts.set(id, count);
-    return count;
+    }));
   }
 }

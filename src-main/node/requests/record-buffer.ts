@@ -31,11 +31,7 @@ class Segment {
   }
 
   add(method: string, caller: Caller, record: RequestRecord): void {
-    let index = this.#methods.get(method);
-    if (index === undefined) {
-      index = this.#methods.size;
-      this.#methods.set(method, index);
-    }
+    const index = this.#methods.getOrInsertComputed(method, () => this.#methods.size);
     this.writer.write(record, this.#indexOf(caller), index);
     this.count++;
   }

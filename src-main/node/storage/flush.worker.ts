@@ -51,14 +51,11 @@ const APPEND = { append: true };
 const files = new Map<string, OpenFile>();
 
 function fileOf({ path, options, names }: FlushFile): OpenFile {
-  let file = files.get(path);
-  if (file === undefined) {
+  return files.getOrInsertComputed(path, () => {
     const root = open<Buffer, Buffer>({ path, ...options });
     const tables = new Map(names.map((name) => [name, root.openDB({ name, ...BINARY })]));
-    file = { root, tables };
-    files.set(path, file);
-  }
-  return file;
+    return { root, tables };
+  });
 }
 
 /** Takes the table's last key before the piece, and returns its last key afterwards. */

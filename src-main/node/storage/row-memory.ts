@@ -21,7 +21,7 @@ const BLOCK_WORDS = 64 * 1024;
 const MAX_BLOCK_BYTES = BLOCK_WORDS * WORD_BYTES;
 const FIRST_BLOCK_BYTES = 1024;
 
-/** Below this length a loop is faster than the native call (measured on Node 20). */
+/** Below this length a loop is faster than the native call. */
 const LOOP_LIMIT_BYTES = 64;
 
 interface Block {

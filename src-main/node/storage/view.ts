@@ -9,8 +9,7 @@ export class ReadView implements StateView {
   environment: LmdbEnvironment | undefined;
   readonly ready: Promise<void>;
   readonly #onEnd: (view: ReadView) => void;
-  #resolve: () => void = () => {};
-  #reject: (error: Error) => void = () => {};
+  readonly #ready = Promise.withResolvers<void>();
   #transaction: ReadTransaction | undefined;
   readonly #cursors = new Set<TableCursor>();
   #failure: Error | undefined;
@@ -18,10 +17,7 @@ export class ReadView implements StateView {
 
   constructor(onEnd: (view: ReadView) => void) {
     this.#onEnd = onEnd;
-    this.ready = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
+    this.ready = this.#ready.promise;
     // The failure of an unread view must not crash the process as an unhandled rejection.
     this.ready.catch(() => {});
   }
@@ -30,7 +26,7 @@ export class ReadView implements StateView {
     if (this.#ended) return;
     this.environment = environment;
     this.#transaction = environment.beginRead();
-    this.#resolve();
+    this.#ready.resolve();
   }
 
   get(table: TableName, key: Uint8Array): Buffer | undefined {
@@ -80,7 +76,7 @@ export class ReadView implements StateView {
 
   fail(error: Error): void {
     this.#failure ??= error;
-    this.#reject(error);
+    this.#ready.reject(error);
     this.end();
   }
 

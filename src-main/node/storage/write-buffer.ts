@@ -38,7 +38,7 @@ export class WriteBuffer {
   #running: Promise<void> | undefined;
   #paused = false;
   #failure: Error | undefined;
-  #pressure: { promise: Promise<void>; release: () => void } | undefined;
+  #pressure: PromiseWithResolvers<void> | undefined;
   readonly epoch: Epoch = { value: 0 };
 
   constructor(options: WriteBufferOptions) {
@@ -227,13 +227,9 @@ export class WriteBuffer {
     const high = bytes > this.#options.limitBytes && this.#failure === undefined;
     if (high === (this.#pressure !== undefined)) return;
     if (high) {
-      let release = () => {};
-      const promise = new Promise<void>((resolve) => {
-        release = resolve;
-      });
-      this.#pressure = { promise, release };
+      this.#pressure = Promise.withResolvers();
     } else {
-      this.#pressure?.release();
+      this.#pressure?.resolve();
       this.#pressure = undefined;
     }
   }

@@ -94,7 +94,7 @@ export function createSecureServer(
   return server;
 }
 
-/** Closes the socket after any error, because older Node versions leave it open after a damaged TLS record. */
+/** Logs any error of the socket, such as a damaged TLS record, and closes the socket. */
 function closeOnError(socket: TLSSocket, logger: Logger): void {
   socket.on('error', (error: Error & { reason?: string }) => {
     const fields = { remote: socket.remoteAddress, reason: error.reason ?? error.message };

@@ -213,10 +213,6 @@ class Replay {
   }
 
   #group(group: number): GroupReplay {
-    const found = this.#groups.get(group);
-    if (found !== undefined) return found;
-    const made = new GroupReplay();
-    this.#groups.set(group, made);
-    return made;
+    return this.#groups.getOrInsertComputed(group, () => new GroupReplay());
   }
 }

@@ -311,12 +311,11 @@ class SegmentedLog implements WriteAheadLog {
   /** Records the state that later segments must repeat, and the indexes that this segment holds. */
   #note(segment: Segment, batches: readonly WalBatch[]): void {
     for (const { group = 0, hardState, snapshot, entries } of batches) {
-      const head = this.#groups.get(group) ?? {
+      const head = this.#groups.getOrInsertComputed(group, () => ({
         hardState: undefined,
         snapshot: undefined,
         lastIndex: 0,
-      };
-      this.#groups.set(group, head);
+      }));
       if (hardState !== undefined) head.hardState = hardState;
       if (snapshot !== undefined && snapshot.index >= (head.snapshot?.index ?? 0)) {
         head.snapshot = snapshot;

@@ -83,13 +83,12 @@ export class DialPacer {
   async #record(url: string, attempt: Attempt): Promise<RemoteError | null> {
     const failure = await attempt();
     if (failure === null) return null;
-    const address = this.#failing.get(url) ?? {
+    const address = this.#failing.getOrInsertComputed(url, () => ({
       failure,
       backoff: new Backoff('dial', this.#clock),
       shared: null,
       endWait: () => {},
-    };
-    this.#failing.set(url, address);
+    }));
     address.failure = failure;
     // Concurrent attempts count once, and one that has timed out has already waited.
     if (address.backoff.leftMs === 0 && failure.code !== 'Timeout') address.backoff.fail();

@@ -33,13 +33,11 @@ const lookups = new Map<string, Promise<string[]>>();
 
 /** A lookup cannot be cancelled and occupies a thread of Node's pool, so concurrent attempts share one. */
 function lookupOnce(host: string): Promise<string[]> {
-  const pending =
-    lookups.get(host) ??
+  return lookups.getOrInsertComputed(host, () =>
     lookup(host, { all: true })
       .then((found) => found.map(({ address }) => address))
-      .finally(() => lookups.delete(host));
-  lookups.set(host, pending);
-  return pending;
+      .finally(() => lookups.delete(host)),
+  );
 }
 
 class FixedResolver implements experimental.Resolver {

@@ -125,7 +125,7 @@ export function etcdClusters(
   for (const pod of pods) {
     if (etcdContainer(pod) === null) continue;
     const id = `${pod.metadata.namespace} ${stableLabels(pod)}`;
-    members.set(id, [...(members.get(id) ?? []), pod]);
+    members.getOrInsert(id, []).push(pod);
   }
   return [...members.values()].map((group) =>
     describe(

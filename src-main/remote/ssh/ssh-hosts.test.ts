@@ -1,7 +1,7 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { sshHosts } from './ssh-hosts.ts';
 
 it('sshHosts lists the hosts of the SSH config and its includes, without patterns', async () => {
@@ -23,4 +23,23 @@ it('sshHosts lists the hosts of the SSH config and its includes, without pattern
   expect(await sshHosts(file)).toEqual(['again']);
   await rm(dir, { recursive: true, force: true });
   expect(await sshHosts(file)).toEqual([]);
+});
+
+it('an Include matches as in ssh: with ranges and through linked folders, but no dot files', async () => {
+  const dir = await mkdtemp(join(tmpdir(), 'raftdeck-[ssh]-'));
+  onTestFinished(() => rm(dir, { recursive: true }));
+  await mkdir(join(dir, 'team'));
+  await mkdir(join(dir, 'elsewhere'));
+  await symlink(join(dir, 'elsewhere'), join(dir, 'team', 'linked'), 'junction');
+  for (const name of ['b', 'a', 'd', '.hidden']) {
+    await writeFile(join(dir, 'elsewhere', `${name}.conf`), `Host ${name}\n`);
+  }
+  const hostsOf = async (pattern: string) => {
+    await writeFile(join(dir, 'config'), `Include ${pattern}\n`);
+    return sshHosts(join(dir, 'config'));
+  };
+  expect(await hostsOf('team/*/*.conf')).toEqual(['a', 'b', 'd']);
+  expect(await hostsOf('elsewhere/[a-c].conf')).toEqual(['a', 'b']);
+  expect(await hostsOf('elsewhere/.hidden.conf')).toEqual(['.hidden']);
+  expect(await hostsOf('missing/*')).toEqual([]);
 });

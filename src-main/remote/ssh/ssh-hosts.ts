@@ -1,6 +1,6 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { glob, readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 
 const MAX_DEPTH = 8;
 const LINE = /^[ \t]*(host|include)(?:[ \t]*=[ \t]*|[ \t]+)(.+?)\s*$/gim;
@@ -25,7 +25,7 @@ async function hostsIn(
   for (const [, keyword = '', value = ''] of text.matchAll(LINE)) {
     for (const word of argumentsOf(value)) {
       if (keyword.toLowerCase() === 'include') {
-        const files = await expand(resolve(base, word.replace(/^~(?=\/)/, homedir())));
+        const files = await expand(word, base);
         for (const file of files) found.push(...(await hostsIn(file, base, seen, depth + 1)));
       } else if (!/[*?!]/.test(word)) found.push(word);
     }
@@ -40,15 +40,11 @@ function argumentsOf(value: string): string[] {
   return words.slice(0, comment < 0 ? undefined : comment).map((word) => word.replace(/["']/g, ''));
 }
 
-/** Expands * and ? in every segment of a path. */
-async function expand(pattern: string): Promise<string[]> {
-  if (!/[*?]/.test(pattern)) return [pattern];
-  const escaped = basename(pattern).replace(/[.+^${}()|[\]\\]/g, '\\$&');
-  const wanted = new RegExp(`^${escaped.replaceAll('*', '.*').replaceAll('?', '.')}$`);
-  const found: string[] = [];
-  for (const dir of await expand(dirname(pattern))) {
-    const names = (await readdir(dir).catch(() => [])).filter((name) => wanted.test(name));
-    found.push(...names.sort().map((name) => join(dir, name)));
-  }
-  return found;
+/** Expands the wildcards of an Include in lexical order, as ssh does. A folder's own name is never read as a pattern. */
+async function expand(pattern: string, base: string): Promise<string[]> {
+  const isInHome = pattern.startsWith('~/');
+  const cwd = isInHome ? homedir() : base;
+  const relative = isInHome ? `.${pattern.slice(1)}` : pattern;
+  const paths = await Array.fromAsync(glob(relative, { cwd, followSymlinks: true }));
+  return paths.map((path) => resolve(cwd, path)).sort();
 }

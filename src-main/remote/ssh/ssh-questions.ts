@@ -127,8 +127,7 @@ export class SshQuestions implements Disposable {
   }
 
   #onPrompt({ host, prompts }: SshProcess, text: string, socket: Socket): void {
-    const secrets = this.#secrets.get(host) ?? new Map<string, string | null>();
-    this.#secrets.set(host, secrets);
+    const secrets = this.#secrets.getOrInsertComputed(host, () => new Map());
     const password = prompts.has(text) ? null : (secrets.get(text) ?? null);
     prompts.set(text, socket);
     if (password !== null) {

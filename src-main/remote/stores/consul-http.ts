@@ -145,8 +145,10 @@ export class ConsulHttp {
   #request(link: StoreLink, { path, query = [], body }: ConsulRequest): ClientRequest {
     const { token, datacenter } = this.#options;
     if (token && /[^ -~]/.test(token)) throw tokenRejected();
-    const agent = this.#agents.get(link) ?? new LinkAgent(() => link.open(this.#closed.signal));
-    this.#agents.set(link, agent);
+    const agent = this.#agents.getOrInsertComputed(
+      link,
+      () => new LinkAgent(() => link.open(this.#closed.signal)),
+    );
     const parameters = [...query, ...(datacenter ? [`dc=${encodeURIComponent(datacenter)}`] : [])];
     return request({
       agent,

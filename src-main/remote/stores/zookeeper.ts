@@ -50,9 +50,9 @@ export class ZooKeeperStore implements TreeStore {
         const message = driverMessage('rootDenied', { path: this.#path('/') });
         throw failure('PermissionDenied', message, driverMessage('rootDeniedHint'));
       }
-      const version =
-        this.#versions.get(session) ?? serverVersion(session.link, this.#closed.signal);
-      this.#versions.set(session, version);
+      const version = this.#versions.getOrInsertComputed(session, () =>
+        serverVersion(session.link, this.#closed.signal),
+      );
       return { version: await version };
     });
   }

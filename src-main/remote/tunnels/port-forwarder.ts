@@ -40,7 +40,7 @@ export class PortForwarder implements Disposable {
   /** Opens a connection through the tunnel, without a local socket. Throws the tunnel's error. */
   async open(address: string, signal?: AbortSignal): Promise<Duplex> {
     const stream = await this.#connect(address, signal);
-    // The connection may have failed during a login. On Node 24, `pipeline` would replace that error with its own.
+    // The connection may have failed during a login. `pipeline` would replace that error with its own.
     if (stream.errored !== null) throw stream.errored;
     return stream;
   }

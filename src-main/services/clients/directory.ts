@@ -255,15 +255,13 @@ export class ClientDirectory {
     const nowMs = this.#nowMs();
     const times = { firstSeenMs: nowMs, lastConnectedMs: nowMs };
     const state = { isFinal: false, copies: [] };
-    const client = this.#clients.get(ref.id) ?? {
+    return this.#clients.getOrInsertComputed(ref.id, () => ({
       ref,
       caller,
       counts: new Map(),
       ...times,
       ...state,
-    };
-    this.#clients.set(ref.id, client);
-    return client;
+    }));
   }
 
   #markRuns(): void {
@@ -291,7 +289,7 @@ export class ClientDirectory {
       const [node, address = ''] = key.split('\n');
       // An HTTP connection is listed without a user agent.
       if (!open.has(key) && !open.has(`${node}\n${address}\n`)) continue;
-      addresses.set(client, (addresses.get(client) ?? new Set<string>()).add(address));
+      addresses.getOrInsertComputed(client, () => new Set()).add(address);
     }
     return addresses;
   }
@@ -302,8 +300,7 @@ export class ClientDirectory {
     const of = (node: string, caller: Caller | undefined): Holdings => {
       const client = caller && this.#connections.get(keyOf({ node, caller }))?.client;
       if (client === undefined) return noHoldings();
-      if (!all.has(client)) all.set(client, noHoldings());
-      return all.get(client) as Holdings;
+      return all.getOrInsertComputed(client, noHoldings);
     };
     const latest = new Map<bigint, Holdings['leases'][0]>();
     for (const { node, atMs, watches, leases } of this.#reports) {

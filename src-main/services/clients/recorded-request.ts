@@ -62,8 +62,7 @@ export function requestsOfFiles(responses: [node: string, RequestsResponse][]): 
       const { caller } = request;
       if (caller.address === '') continue;
       request.process = owners.get(keyOf(node, caller));
-      request.client = clients.get(caller) ?? identify(caller, request.process);
-      clients.set(caller, request.client);
+      request.client = clients.getOrInsertComputed(caller, () => identify(caller, request.process));
     }
     return requests;
   });

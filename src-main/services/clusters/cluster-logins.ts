@@ -105,8 +105,7 @@ export class ClusterLogins {
 
   #exclusively(id: string, action: (cluster: Cluster) => Promise<void>): Promise<void> {
     const cluster = this.#get(id);
-    const queue = this.#queues.get(cluster) ?? new Sequencer();
-    this.#queues.set(cluster, queue);
+    const queue = this.#queues.getOrInsertComputed(cluster, () => new Sequencer());
     return queue.take(() => action(cluster));
   }
 

@@ -13,8 +13,7 @@ export class AllChanges {
 
   add(change: KeyChange): void {
     if (change.revision <= this.#droppedUpTo) return;
-    const changes = this.#revisions.get(change.revision) ?? [];
-    this.#revisions.set(change.revision, changes);
+    const changes = this.#revisions.getOrInsert(change.revision, []);
     // The copy keeps a key from retaining its response.
     changes.push({ ...change, key: new Uint8Array(change.key) });
     this.#bytes += sizeOf(change);

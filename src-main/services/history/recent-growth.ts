@@ -58,8 +58,7 @@ export class RecentGrowth {
   }
 
   #record(memberId: bigint, revision: number, databaseBytes: number): StoreGrowth {
-    const growth = this.#members.get(memberId) ?? new StoreGrowth();
-    this.#members.set(memberId, growth);
+    const growth = this.#members.getOrInsertComputed(memberId, () => new StoreGrowth());
     growth.record({ atMs: this.#wallClockMs(), revision, databaseBytes, compactedAt: null });
     return growth;
   }

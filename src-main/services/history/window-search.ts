@@ -65,8 +65,7 @@ export class WindowSearch {
       if (!this.#revisions.has(change.revision)) this.#trim();
     }
     if (change.revision <= (this.#lastDropped ?? 0)) return;
-    const current = this.#revisions.get(change.revision) ?? emptyRevision();
-    this.#revisions.set(change.revision, current);
+    const current = this.#revisions.getOrInsertComputed(change.revision, emptyRevision);
     addChange(current.entry, change);
     const passes = this.#filter.testKey(change.key);
     if (passes && !current.isMatch) {

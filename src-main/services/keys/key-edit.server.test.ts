@@ -72,7 +72,6 @@ describe('undoing a change to one key', () => {
     const rejected = (key: string, value: Buffer) => tracker.run(() => create(key, value));
     await expect(rejected('timed', Buffer.from('w'))).rejects.toMatchObject({ code: 'Conflict' });
     await expect(rejected('large', Buffer.alloc(1_700_000))).rejects.toThrow(/large/);
-    tracker.dispose();
     expect(await leases()).toHaveLength(before.length);
     expect(tracker.outcome).toBe('notApplied');
   });

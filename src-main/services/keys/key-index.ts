@@ -73,13 +73,11 @@ export class KeyIndex {
     signal?.throwIfAborted();
     const walk = [...this.#walks].find(covers) ?? this.#start(prefix, since);
     walk.callers += 1;
-    let leave = (): void => {};
-    const left = new Promise<never>((_, reject) => {
-      leave = () => reject(signal?.reason);
-    });
+    const left = Promise.withResolvers<never>();
+    const leave = () => left.reject(signal?.reason);
     signal?.addEventListener('abort', leave);
     try {
-      return await Promise.race([walk.result, left]);
+      return await Promise.race([walk.result, left.promise]);
     } finally {
       signal?.removeEventListener('abort', leave);
       walk.callers -= 1;

@@ -1,5 +1,4 @@
 // JSON values in which integers beyond 2^53 stay exact.
-import { randomUUID } from 'node:crypto';
 
 export type Json = null | boolean | number | bigint | string | Json[] | JsonObject;
 export interface JsonObject {
@@ -19,30 +18,25 @@ export function exactInteger(value: bigint): number | bigint {
 }
 
 const MAY_HAVE_LARGE_INTEGER = /[:,[]\s*-?\d{16}/;
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-/** Marks the strings that stand for large integers during parsing. No stored value can predict it. */
-const INTEGER_MARK = randomUUID();
+const LARGE_INTEGER = /^-?\d{16,20}$/;
 
 /** Throws if the text is not JSON or is nested too deeply. */
 export function parseJson(text: string): Json {
-  // Parsing first also guarantees that every string is closed, so the replacement takes linear time.
-  const value: Json = JSON.parse(text);
-  if (!MAY_HAVE_LARGE_INTEGER.test(text)) return revive(value, 0);
-  const marked = text.replace(STRING_OR_NUMBER, (token) =>
-    /^-?\d{16,20}$/.test(token) ? `"${INTEGER_MARK}${token}"` : token,
-  );
-  return revive(JSON.parse(marked), 0);
+  // A reviver makes parsing several times slower.
+  const value: Json = JSON.parse(text, MAY_HAVE_LARGE_INTEGER.test(text) ? keepExact : undefined);
+  checkDepth(value, 0);
+  return value;
 }
 
-function revive(value: Json, depth: number): Json {
-  if (typeof value === 'string' && value.startsWith(INTEGER_MARK)) {
-    return exactInteger(BigInt(value.slice(INTEGER_MARK.length)));
-  }
-  if (typeof value !== 'object' || value === null) return value;
+function keepExact(_name: string, value: Json, context?: { source?: string }): Json {
+  const source = context?.source ?? '';
+  return LARGE_INTEGER.test(source) ? exactInteger(BigInt(source)) : value;
+}
+
+function checkDepth(value: Json, depth: number): void {
+  if (typeof value !== 'object' || value === null) return;
   if (depth > MAX_DEPTH) throw new RangeError('nested too deeply');
-  if (Array.isArray(value)) return value.map((item) => revive(item, depth + 1));
-  for (const name of Object.keys(value)) value[name] = revive(value[name] as Json, depth + 1);
-  return value;
+  for (const item of Object.values(value)) checkDepth(item, depth + 1);
 }
 
 /** Prints a value as `kubectl get -o json` does: sorted keys, four spaces and a final line break. */

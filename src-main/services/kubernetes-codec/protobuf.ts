@@ -157,13 +157,7 @@ function wireTypeOf(type: string): number {
 }
 
 function byNumber(fields: readonly WireField[]): Map<number, WireField[]> {
-  const groups = new Map<number, WireField[]>();
-  for (const field of fields) {
-    const group = groups.get(field.number);
-    if (group === undefined) groups.set(field.number, [field]);
-    else group.push(field);
-  }
-  return groups;
+  return Map.groupBy(fields, ({ number }) => number);
 }
 
 /** Applies `omitempty` and `omitzero` to a stored field. `omitempty` never omits a struct or a pointer that is set. */

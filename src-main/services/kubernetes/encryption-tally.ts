@@ -34,13 +34,12 @@ export class EncryptionTally {
     const hasSpace =
       this.#groups.size < MAX_GROUPS || added.provider === '' || this.#groups.has(idOf(added));
     const identity = hasSpace ? added : OTHERS;
-    const group = this.#groups.get(idOf(identity)) ?? {
+    const group = this.#groups.getOrInsertComputed(idOf(identity), () => ({
       ...identity,
       count: 0,
       secrets: 0,
       keys: [],
-    };
-    this.#groups.set(idOf(identity), group);
+    }));
     group.count += count;
     group.secrets += secrets;
     for (const key of keys.slice(0, MAX_NAMED - group.keys.length))

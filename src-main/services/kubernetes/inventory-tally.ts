@@ -143,9 +143,7 @@ export class InventoryTally implements VersionCollector {
     if (!this.#kinds.has(resource)) this.#kinds.set(resource, BUILT_IN_KINDS.get(resource) ?? '');
     const namespace = this.#cells.size < MAX_CELLS || name === '' ? name : null;
     const id = `${resource} ${namespace ?? '/'}`;
-    const cell = this.#cells.get(id) ?? { resource, namespace, ...noTotals() };
-    this.#cells.set(id, cell);
-    return cell;
+    return this.#cells.getOrInsertComputed(id, () => ({ resource, namespace, ...noTotals() }));
   }
 
   #count(totals: ObjectTotals, { bytes, revision, isCurrent }: RetainedVersion): void {

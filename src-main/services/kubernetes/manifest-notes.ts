@@ -13,8 +13,12 @@ export class ManifestNotes {
 
   /** Without a label, the note applies to the entire export. */
   add(id: ManifestNote['id'], label?: string, detail = ''): void {
-    const note = this.#notes.get(id) ?? { id, count: 0, examples: [], objects: [] };
-    this.#notes.set(id, note);
+    const note = this.#notes.getOrInsertComputed(id, () => ({
+      id,
+      count: 0,
+      examples: [],
+      objects: [],
+    }));
     if (label === undefined) return;
     if (note.count++ < MAX_EXAMPLES) note.examples.push(displayText(label));
     if (isOmission(note) || note.count <= MAX_LISTED) note.objects.push(withDetail(label, detail));

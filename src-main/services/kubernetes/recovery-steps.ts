@@ -99,8 +99,7 @@ export class RecoverySteps {
 
   #add(id: RecoveryStep['id'], names: readonly string[], args: readonly string[]): void {
     if (!names.every((name) => NAME.test(name))) return;
-    const commands = this.#steps.get(id) ?? new Map<string, string[]>();
-    this.#steps.set(id, commands.set(args.join(' '), ['kubectl', ...args]));
+    this.#steps.getOrInsertComputed(id, () => new Map()).set(args.join(' '), ['kubectl', ...args]);
   }
 }
 

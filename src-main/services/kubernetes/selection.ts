@@ -49,8 +49,12 @@ export class Selection {
 
   addKey({ store, resource, revision }: Folder, key: Buffer): void {
     const id = `${revision} ${store}${resource}`;
-    const part = this.#lists.get(id) ?? { store, resource, revision, keys: [] };
-    this.#lists.set(id, part);
+    const part = this.#lists.getOrInsertComputed(id, () => ({
+      store,
+      resource,
+      revision,
+      keys: [],
+    }));
     part.keys.push(key);
     this.#revisions.set(nameOf(key), revision);
     this.revision = Math.max(this.revision, revision);

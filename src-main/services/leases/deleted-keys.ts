@@ -32,8 +32,9 @@ export function findDeletedLeases(
     if (id === undefined) return null;
     const unknown = { id, state: null, hasOutlivedKey: false, renewedAtMs: null };
     if (id === null) return unknown;
-    const check = checks.get(id) ?? source.checkLease(id, LOOKUP_LIMITS).catch(ignoreRefusal(null));
-    checks.set(id, check);
+    const check = checks.getOrInsertComputed(id, () =>
+      source.checkLease(id, LOOKUP_LIMITS).catch(ignoreRefusal(null)),
+    );
     const exists = await check;
     return exists === null ? unknown : describeLease(source, id, exists, deletion);
   });

@@ -110,11 +110,9 @@ export class LeaseReader {
 
   /** Concurrent calls for the same lease share one request. */
   #withKeys(id: bigint): Promise<LeaseTimeToLiveResponse> {
-    const reading =
-      this.#inFlight.get(id) ??
-      this.#etcd.leaseTimeToLive(id, true).finally(() => this.#inFlight.delete(id));
-    this.#inFlight.set(id, reading);
-    return reading;
+    return this.#inFlight.getOrInsertComputed(id, () =>
+      this.#etcd.leaseTimeToLive(id, true).finally(() => this.#inFlight.delete(id)),
+    );
   }
 
   #noteDenial(id: bigint): void {

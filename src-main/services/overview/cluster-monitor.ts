@@ -266,18 +266,16 @@ export class ClusterMonitor implements Disposable {
     predicate: (overview: ClusterOverview) => boolean,
     timeoutMs: number,
   ): Promise<ClusterOverview> {
-    let cancelTimer = () => {};
-    let subscription: Disposable | undefined;
-    await new Promise<void>((resolve) => {
-      const deadline = new Deadline(timeoutMs, () => this.#roundTrip.factor, this.#clock);
-      cancelTimer = deadline.setTimer(resolve);
-      subscription = this.follow((overview) => {
-        if (predicate(overview)) resolve();
-      });
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const deadline = new Deadline(timeoutMs, () => this.#roundTrip.factor, this.#clock);
+    const cancelTimer = deadline.setTimer(resolve);
+    const subscription = this.follow((overview) => {
+      if (predicate(overview)) resolve();
     });
+    await promise;
     cancelTimer();
     const overview = this.overview();
-    subscription?.dispose();
+    subscription.dispose();
     return overview;
   }
 

@@ -289,8 +289,7 @@ export class MemberStatuses {
    * Polls one address and returns whether its response changed. A request that is still in flight counts as a change.
    */
   async pollAt(url: string): Promise<boolean> {
-    const entry = this.#addresses.get(url) ?? newAddressState();
-    this.#addresses.set(url, entry);
+    const entry = this.#addresses.getOrInsertComputed(url, newAddressState);
     if (entry.inFlight !== null) return true;
     const before = lastOf(entry);
     entry.inFlight = this.#request(url, entry).finally(() => {

@@ -246,17 +246,14 @@ export class RaftInspector implements Disposable {
       this.#reports.delete(name);
     }
     const polls = nodes.map((node) => this.#poll(node));
-    let cancel = () => {};
-    const late = new Promise<void>((resolve) => {
-      cancel = this.#clock.setTimer(ROUND_MS, resolve);
-    });
-    await Promise.race([Promise.all(polls), late]);
+    const late = Promise.withResolvers<void>();
+    const cancel = this.#clock.setTimer(ROUND_MS, late.resolve);
+    await Promise.race([Promise.all(polls), late.promise]);
     cancel();
   }
 
   async #poll(node: NodeView): Promise<void> {
-    const report = this.#reports.get(node.name) ?? emptyReport();
-    this.#reports.set(node.name, report);
+    const report = this.#reports.getOrInsertComputed(node.name, emptyReport);
     const process = node.process?.state;
     if (node.clientUrl === '' || node.process?.pid === null || process === 'paused') {
       report.raft = null;

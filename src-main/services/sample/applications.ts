@@ -73,10 +73,10 @@ export class SampleApplications implements Disposable {
 
   #applicationOf(cluster: Cluster): SampleApplication {
     const options = { clock: this.#clock, onChange: () => this.#changes.emit() };
-    const application =
-      this.#applications.get(cluster) ?? new SampleApplication(this.#adapt(cluster), options);
-    this.#applications.set(cluster, application);
-    return application;
+    return this.#applications.getOrInsertComputed(
+      cluster,
+      () => new SampleApplication(this.#adapt(cluster), options),
+    );
   }
 
   #adapt(cluster: Cluster): SampleCluster {

@@ -195,7 +195,6 @@ export class Session implements Disposable {
       const known = outcome.of(error, controller.signal.aborted);
       this.#send({ t: 'error', id: frame.id, error: { ...explained, ...known } });
     } finally {
-      outcome.dispose();
       if (isOurs) this.#calls.delete(frame.id);
     }
   }
@@ -246,7 +245,6 @@ export class Session implements Disposable {
         ...this.#toError(this.#explained(error, frame.input)),
         ...outcome.of(error),
       }),
-      onClosed: () => outcome.dispose(),
       onEnd: () => {
         if (this.#streams.get(frame.id) === stream) this.#streams.delete(frame.id);
       },

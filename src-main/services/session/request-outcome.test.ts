@@ -30,7 +30,6 @@ function reword(): never {
 async function outcomeOf(name: string, handler: () => Promise<unknown>): Promise<unknown> {
   const request = new RequestOutcome(name);
   const { outcome } = request.of(await request.track(handler).catch((error: unknown) => error));
-  request.dispose();
   return outcome;
 }
 
@@ -78,5 +77,4 @@ test('a cancelled write is unknown, because its handler may still be running', (
   expect(request.of(cancelled, true)).toEqual({ outcome: 'notApplied' });
   request.track(() => {});
   expect(request.of(cancelled, true)).toEqual({ outcome: 'unknown' });
-  request.dispose();
 });

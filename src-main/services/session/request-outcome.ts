@@ -1,5 +1,4 @@
 /** Decides what a client is told about the outcome of a call or stream that has failed. */
-import type { Disposable } from '#base/disposable.ts';
 import { CALLS } from '#contract/calls.ts';
 import { type Calls, type Effect, isWrite } from '#contract/define.ts';
 import type { ContractError } from '#contract/errors.ts';
@@ -17,7 +16,7 @@ const DECLARED: Calls = { ...CALLS, ...STREAMS };
 const FULLY_TRACKED =
   /^(keys|users|diff|history)\.|^leases\.(grant|revoke)$|^storage\.(compact|defragment|disarm)$/;
 
-export class RequestOutcome implements Disposable {
+export class RequestOutcome {
   readonly #effect: Effect;
   /** Null unless the request is fully tracked. */
   readonly #writes: WriteTracker | null;
@@ -41,10 +40,6 @@ export class RequestOutcome implements Disposable {
     if (isCancelled || isUnexpected(error)) return { outcome: 'unknown' };
     if (this.#writes !== null) return { outcome: this.#writes.outcome };
     return isUnconfirmed(error) ? { outcome: 'unknown' } : {};
-  }
-
-  dispose(): void {
-    this.#writes?.dispose();
   }
 }
 

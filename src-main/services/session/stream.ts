@@ -51,7 +51,6 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
   readonly #send: (frame: ServerFrame) => void;
   readonly #toError: (error: unknown) => ContractError;
   readonly #onEnd: () => void;
-  readonly #onClosed: (() => void) | undefined;
   #source: StreamSource | null = null;
   #queue: Entry[] = [];
   #count = 0;
@@ -71,8 +70,6 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
     send: (frame: ServerFrame) => void;
     toError: (error: unknown) => ContractError;
     onEnd: () => void;
-    /** Called when the stream accepts no more items, whichever side ended it. It may be called again. */
-    onClosed?: () => void;
   }) {
     this.#id = options.id;
     this.#mode = options.mode;
@@ -81,7 +78,6 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
     this.#send = options.send;
     this.#toError = options.toError;
     this.#onEnd = options.onEnd;
-    this.#onClosed = options.onClosed;
   }
 
   /** Attaches the source, or disposes of it if the stream has closed in the meantime. */
@@ -191,6 +187,5 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
     const source = this.#source;
     this.#source = null;
     source?.dispose();
-    this.#onClosed?.();
   }
 }

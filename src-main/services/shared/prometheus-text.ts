@@ -24,9 +24,7 @@ export class Metrics {
       if (!Number.isFinite(sum)) continue;
       this.#sums.set(name, sum);
       if (labels === '') continue;
-      const all = this.#labelled.get(name) ?? [];
-      all.push({ labels, value });
-      this.#labelled.set(name, all);
+      this.#labelled.getOrInsert(name, []).push({ labels, value });
     }
   }
 

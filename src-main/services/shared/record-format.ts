@@ -28,7 +28,7 @@ export const HEADER_BYTES = 13;
 const VERSION = 1;
 const V8_TAG = 0xff;
 /**
- * Electron 45 writes V8 format 16, which Node.js 20 rejects. It differs from format 15 only in allowing ArrayBuffer
+ * Electron 45 wrote V8 format 16, which Node.js 26 rejects. It differs from format 15 only in allowing ArrayBuffer
  * lengths above 32 bits (see src/objects/value-serializer.cc in V8), so smaller values have the same bytes in both.
  */
 const V8_ELECTRON_VERSION = 16;

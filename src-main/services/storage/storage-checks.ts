@@ -210,7 +210,7 @@ export function hashVerdict(
   const answered = members.filter(({ hash }) => hash !== null);
   for (const { hash, compactRevision } of answered) {
     const at = compactRevision ?? 0;
-    hashes.set(at, (hashes.get(at) ?? new Set()).add(hash ?? 0));
+    hashes.getOrInsertComputed(at, () => new Set()).add(hash ?? 0);
   }
   if ([...hashes.values()].some((set) => set.size > 1)) return 'differ';
   return hashes.size === 1 && answered.length > 1 ? 'equal' : 'unknown';

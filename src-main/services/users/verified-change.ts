@@ -36,8 +36,7 @@ export function applyChange<State>(
   etcd: EtcdConnection,
   plan: () => Change<State> | Promise<Change<State>>,
 ): Promise<void> {
-  const queue = queues.get(etcd) ?? new Sequencer();
-  queues.set(etcd, queue);
+  const queue = queues.getOrInsertComputed(etcd, () => new Sequencer());
   return queue.take(async () => {
     const change = await plan();
     for (const [index, step] of change.steps.entries()) {

@@ -133,9 +133,7 @@ function scoreOf(label: string, marks: readonly (readonly [number, number])[]): 
 function byGroup(results: readonly PaletteResult[]): PaletteResult[] {
   const groups = new Map<PaletteGroup, PaletteResult[]>();
   for (const { item, marks } of results) {
-    const list = groups.get(item.group) ?? [];
-    list.push({ item, marks });
-    groups.set(item.group, list);
+    groups.getOrInsert(item.group, []).push({ item, marks });
   }
   return [...groups.values()].flat();
 }

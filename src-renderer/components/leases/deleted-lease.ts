@@ -22,12 +22,12 @@ export function lookUpLeases(client: ContractClient, clusterId: string): LookUpL
 
 /** Returns the queue that combines the look-ups of a cluster's visible rows. */
 export function shareLeaseRequests(client: ContractClient, clusterId: string): LeaseRequests {
-  const ofClient = requests.get(client) ?? new Map<string, LeaseRequests>();
-  requests.set(client, ofClient);
+  const ofClient = requests.getOrInsertComputed(client, () => new Map());
   const send = (all: Deletion[]) => readDeletedLeases(all, lookUpLeases(client, clusterId));
-  const queue = ofClient.get(clusterId) ?? new RowRequests(send, leaseFromDeletion, MAX_LOOKUPS);
-  ofClient.set(clusterId, queue);
-  return queue;
+  return ofClient.getOrInsertComputed(
+    clusterId,
+    () => new RowRequests(send, leaseFromDeletion, MAX_LOOKUPS),
+  );
 }
 
 /** Returns everything that is known, in full sentences. */

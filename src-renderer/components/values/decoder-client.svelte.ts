@@ -24,11 +24,8 @@ const decoders = new WeakMap<ContractClient, Map<string, DecoderClient>>();
 
 /** Returns the decoder client of a cluster, which all views share. */
 export function decoderOf(client: ContractClient, clusterId: string): DecoderClient {
-  const ofClient = decoders.get(client) ?? new Map<string, DecoderClient>();
-  decoders.set(client, ofClient);
-  const decoder = ofClient.get(clusterId) ?? new DecoderClient(client, clusterId);
-  ofClient.set(clusterId, decoder);
-  return decoder;
+  const ofClient = decoders.getOrInsertComputed(client, () => new Map());
+  return ofClient.getOrInsertComputed(clusterId, () => new DecoderClient(client, clusterId));
 }
 
 /**

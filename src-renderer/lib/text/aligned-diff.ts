@@ -58,8 +58,7 @@ function sortMembers(
   order: Order,
 ): string[] {
   if (children.length === 0) return lines.slice(line - 1, end);
-  const positions = order.get(path) ?? new Map<string, number>();
-  order.set(path, positions);
+  const positions = order.getOrInsertComputed(path, () => new Map());
   const members = children.map((child, i) => {
     if (!positions.has(child.name)) positions.set(child.name, positions.size);
     const childEnd = (children[i + 1]?.line ?? end) - 1;

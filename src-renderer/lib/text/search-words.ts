@@ -20,7 +20,7 @@ export function parseSearchWords(text: string): string[] {
 export function wordSpans(shown: string, words: readonly string[], from: number): Span[] {
   const decoded = percentDecoded(shown);
   return words.flatMap((word): Span[] => {
-    const pattern = new RegExp(word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'), 'giu');
+    const pattern = new RegExp(RegExp.escape(word), 'giu');
     const find = (text: string, start: number): Span | null => {
       pattern.lastIndex = start;
       const found = pattern.exec(text) ?? pattern.exec(text);

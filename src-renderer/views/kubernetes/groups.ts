@@ -31,7 +31,7 @@ export function groupBy({ cells, kinds }: Inventory, by: Dimension, within: Slic
     if (within.resource !== undefined && cell.resource !== within.resource) continue;
     if (within.namespace !== undefined && cell.namespace !== within.namespace) continue;
     const id = cell[by];
-    const group = groups.get(id) ?? {
+    const group = groups.getOrInsertComputed(id, () => ({
       id,
       slice: { ...within, [by]: id },
       name: by === 'resource' ? kindOf(kinds, cell.resource) : (id ?? ''),
@@ -40,8 +40,7 @@ export function groupBy({ cells, kinds }: Inventory, by: Dimension, within: Slic
       historyBytes: 0,
       writes: 0,
       bytes: 0,
-    };
-    groups.set(id, group);
+    }));
     group.count += cell.count;
     group.currentBytes += cell.currentBytes;
     group.historyBytes += cell.historyBytes;

@@ -59,16 +59,14 @@ class FaultEdit {
   }
 
   of(name: string): NodeFaults {
-    const known = this.#changed.get(name);
-    if (known !== undefined) return known;
-    const { faults } = this.#members.find((member) => member.name === name) ?? { faults: null };
-    const made = {
-      node: name,
-      links: structuredClone(faults?.links ?? []),
-      disk: { ...(faults?.disk ?? { syncDelayMs: 0, error: 'none' as const }) },
-    };
-    this.#changed.set(name, made);
-    return made;
+    return this.#changed.getOrInsertComputed(name, () => {
+      const { faults } = this.#members.find((member) => member.name === name) ?? { faults: null };
+      return {
+        node: name,
+        links: structuredClone(faults?.links ?? []),
+        disk: { ...(faults?.disk ?? { syncDelayMs: 0, error: 'none' as const }) },
+      };
+    });
   }
 
   link(name: string, peer: string, fault: Partial<Link>): void {

@@ -8,9 +8,7 @@ export class AwaitedClusters {
   readonly #waits = new Map<string, { sinceMs: number; task: Task }>();
 
   static of(app: AppContext): AwaitedClusters {
-    const awaited = AwaitedClusters.#ofApps.get(app) ?? new AwaitedClusters();
-    AwaitedClusters.#ofApps.set(app, awaited);
-    return awaited;
+    return AwaitedClusters.#ofApps.getOrInsertComputed(app, () => new AwaitedClusters());
   }
 
   sinceMs(clusterId: string): number | undefined {

@@ -28,9 +28,7 @@ const contents = new WeakMap<ValueNode, string>();
 /** Returns a text that two nodes share only if they have the same content, in any order of their members. */
 function contentOf(node: ValueNode): string {
   if (isScalar(node)) return `${node.kind[0]}${node.value.length}:${node.value}`;
-  const content = contents.get(node) ?? joinMembers(node);
-  contents.set(node, content);
-  return content;
+  return contents.getOrInsertComputed(node, () => joinMembers(node));
 }
 
 function joinMembers({ kind, children }: ValueNode): string {
@@ -108,8 +106,8 @@ function indexTraits(items: ValueNode[]): Map<string, Map<string, number>> {
   const index = new Map<string, Map<string, number>>();
   for (const [at, item] of items.entries()) {
     for (const { name, value } of traitsOf(item)) {
-      const values = index.get(name) ?? new Map<string, number>();
-      index.set(name, values.set(value, (values.get(value) ?? at) === at ? at : -1));
+      const values = index.getOrInsertComputed(name, () => new Map());
+      values.set(value, (values.get(value) ?? at) === at ? at : -1);
     }
   }
   return index;

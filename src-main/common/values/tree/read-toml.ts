@@ -67,8 +67,7 @@ class TomlReader {
   /** Adds a node below `table`, and creates the containers on its path. */
   #insert(table: ValueNode, path: Path, node: ValueNode): ValueNode {
     return path.reduce((parent: ValueNode, step, i) => {
-      const known = this.#members.get(parent) ?? new Map<string | number, ValueNode>();
-      if (known.size === 0) this.#members.set(parent, known);
+      const known = this.#members.getOrInsertComputed(parent, () => new Map());
       const kind = typeof path[i + 1] === 'number' ? 'list' : 'map';
       const existing = known.get(step);
       if (existing) return existing;

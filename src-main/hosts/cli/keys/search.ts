@@ -141,7 +141,7 @@ async function conclude(
 
 function patternOf(text: string, { regex, ignoreCase }: SearchFlags): RegExp {
   if (text === '') throw new UsageError('the text is empty', 'check for an unset variable');
-  const source = regex === true ? text : text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+  const source = regex === true ? text : RegExp.escape(text);
   try {
     return new RegExp(source, ignoreCase === true ? 'im' : 'm');
   } catch (error) {

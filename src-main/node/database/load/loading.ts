@@ -50,12 +50,7 @@ export class LoadedState {
 
   /** Returns the rows of a past revision. */
   at(revision: number): LoadedRows {
-    let rows = this.#past.get(revision);
-    if (rows === undefined) {
-      rows = new LoadedRows();
-      this.#past.set(revision, rows);
-    }
-    return rows;
+    return this.#past.getOrInsertComputed(revision, () => new LoadedRows());
   }
 
   /** Returns a KvState for the current revision. A writer needs its own instance, and must rewind `present` first. */

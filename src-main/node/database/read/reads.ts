@@ -180,12 +180,7 @@ export class DatabaseReads implements StateReads {
   }
 
   #kvOf(state: LoadedState): KvState {
-    let kv = this.#keys.get(state);
-    if (kv === undefined) {
-      kv = state.keys(this.#deps.operations);
-      this.#keys.set(state, kv);
-    }
-    return kv;
+    return this.#keys.getOrInsertComputed(state, () => state.keys(this.#deps.operations));
   }
 
   /**

@@ -179,13 +179,7 @@ function concerns({ key, removed }: HistoryEntry, { path, recursive }: Waiter): 
 
 /** Converts the v3 events of one or more revisions to v2 events. */
 function happenings(events: readonly WatchEvent[]): HistoryEntry[] {
-  const revisions = new Map<number, WatchEvent[]>();
-  for (const event of events) {
-    const index = event.kv?.modRevision ?? 0;
-    const known = revisions.get(index);
-    if (known === undefined) revisions.set(index, [event]);
-    else known.push(event);
-  }
+  const revisions = Map.groupBy(events, ({ kv }) => kv?.modRevision ?? 0);
   return [...revisions].flatMap(([index, changes]) => eventsOf(index, changes));
 }
 

@@ -64,12 +64,9 @@ function encodePut(id: bigint, { key, value }: PutRequest, principal: Buffer): B
 
 /** Returns the encoded principal, which is the last field of an entry and the same for all requests of a user. */
 function principalField(principal: Principal): Buffer {
-  let field = fields.get(principal);
-  if (field === undefined) {
-    field = Buffer.from(InternalRequest.encode({ id: 0n, request: undefined, principal }).finish());
-    fields.set(principal, field);
-  }
-  return field;
+  return fields.getOrInsertComputed(principal, () =>
+    Buffer.from(InternalRequest.encode({ id: 0n, request: undefined, principal }).finish()),
+  );
 }
 
 const fields = new WeakMap<Principal, Buffer>();

@@ -6,16 +6,14 @@ export class IncomingSnapshot {
   readonly term: number;
   /** Resolves when the snapshot is installed or abandoned, and its file is removed. */
   readonly ended: Promise<void>;
-  #end = () => {};
+  readonly #end = Promise.withResolvers<void>();
   #cancelled: Error | undefined;
   #onCancel: (error: Error) => void = () => {};
   #spooling = true;
 
   constructor(term: number) {
     this.term = term;
-    this.ended = new Promise((resolve) => {
-      this.#end = resolve;
-    });
+    this.ended = this.#end.promise;
   }
 
   /**
@@ -55,7 +53,7 @@ export class IncomingSnapshot {
   }
 
   end(): void {
-    this.#end();
+    this.#end.resolve();
   }
 
   #next(source: AsyncIterator<Buffer>): Promise<IteratorResult<Buffer>> {

@@ -51,11 +51,7 @@ export class RoundTrips {
   }
 
   #histogramOf(member: bigint): LatencyHistogram {
-    const known = this.#histograms.get(member);
-    if (known !== undefined) return known;
-    const histogram = networkHistogram();
-    this.#histograms.set(member, histogram);
-    return histogram;
+    return this.#histograms.getOrInsertComputed(member, networkHistogram);
   }
 
   /** Returns the latest measurement, or 0 if there is none. */

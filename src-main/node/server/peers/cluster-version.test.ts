@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareVersions } from '../../version.ts';
+import { compareVersions } from '#base/version.ts';
 import { versionToPropose } from './cluster-version.ts';
 
 function propose(versions: (string | undefined)[], agreed?: string, strict = false) {
@@ -37,4 +37,5 @@ describe('the version of an existing cluster', () => {
 it('compares versions numerically', () => {
   expect(compareVersions('3.10.0', '3.9.0')).toBeGreaterThan(0);
   expect(compareVersions('3.5', '3.5.0')).toBe(0);
+  expect(compareVersions('3.6.1-rc.1', '3.6.0')).toBeGreaterThan(0);
 });

@@ -1,5 +1,5 @@
+import { compareVersions } from '#base/version.ts';
 import type { Member } from '#proto/etcd/rpc.ts';
-import { compareVersions } from '../../version.ts';
 
 export interface ClusterVersionView {
   members: readonly Pick<Member, 'ID'>[];

@@ -223,13 +223,12 @@ export class Collector implements Disposable {
 
   #noteReach(member: MemberSnapshot, nowMs: number): void {
     const { name, reach, isSlow } = member;
-    const known = this.#reaches.get(name) ?? {
+    const known = this.#reaches.getOrInsertComputed(name, () => ({
       reach,
       sinceMs: 0,
       hasFailed: false,
       returnsAtMs: [],
-    };
-    this.#reaches.set(name, known);
+    }));
     known.hasFailed ||= reach === 'silent' && !isSlow;
     if (known.reach === reach) return;
     known.reach = reach;

@@ -231,8 +231,9 @@ export class Sample implements Disposable {
       return isOk;
     };
     // A failed reading leaves a gap, which the rules report.
-    const current = this.#inFlight.get(task) ?? work().then(finish, () => finish(false));
-    this.#inFlight.set(task, current);
+    const current = this.#inFlight.getOrInsertComputed(task, () =>
+      work().then(finish, () => finish(false)),
+    );
     await current;
   }
 

@@ -60,8 +60,11 @@ export class VisitHistory {
     const nowMs = this.#sources.access.clock.nowMs();
     return addresses.filter(({ url, isGiven, mayBeShared, visits }) => {
       const situation = JSON.stringify([situationAt(url, cluster), hasTimedOut(url)]);
-      const entry = this.#entries.get(url) ?? { visits, situation, batches: 0 };
-      this.#entries.set(url, entry);
+      const entry = this.#entries.getOrInsertComputed(url, () => ({
+        visits,
+        situation,
+        batches: 0,
+      }));
       if (entry.situation !== situation) Object.assign(entry, { situation, batches: 0 });
       const last = visits.at(-1);
       if (last === undefined) return true;

@@ -54,7 +54,7 @@ export function groupsOf(
   const groups = new Map<string, ProbeResult[]>();
   for (const result of results) {
     const key = keyOf(result);
-    if (key !== null) groups.set(key, [...(groups.get(key) ?? []), result]);
+    if (key !== null) groups.getOrInsert(key, []).push(result);
   }
   return groups;
 }

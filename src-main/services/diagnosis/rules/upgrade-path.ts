@@ -1,7 +1,9 @@
 /** Places the members on the path from the oldest member's version to the next minor version. */
+
+import { compareVersions, minorOf } from '#base/version.ts';
 import { deploymentOf } from '#common/diagnosis/deployments.ts';
 import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
-import { compareVersions, minorOf, UPGRADES, type Upgrade } from '#remote/etcd-facts.ts';
+import { UPGRADES, type Upgrade } from '#remote/etcd-facts.ts';
 
 interface Versioned {
   name: string;

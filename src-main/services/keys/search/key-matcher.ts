@@ -52,8 +52,7 @@ export function createKeyMatcher(
   if (query.text.length === 0 || query.text.length > MAX_NEEDLE_LENGTH) {
     throw failure('InvalidArgument', keysMessage('searchLength', { n: MAX_NEEDLE_LENGTH }));
   }
-  const escaped = query.text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
-  const source = query.mode === 'regex' ? query.text : escaped;
+  const source = query.mode === 'regex' ? query.text : RegExp.escape(query.text);
   const pattern = checkedPattern(source, query.foldCase ? 'iu' : 'u');
   return isPlain(query) ? plainMatcher(pattern) : new ThreadMatcher(pattern, pageTimeLimitMs);
 }

@@ -20,7 +20,7 @@ export function plainFilter(query: MatchQuery): ((bytes: Buffer) => boolean) | n
   const hasCase = text.toLowerCase() !== text.toUpperCase();
   if (!foldCase || !hasCase) return (bytes) => bytes.includes(text);
   if (Buffer.byteLength(text) !== text.length) return null;
-  const pattern = new RegExp(text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'), 'i');
+  const pattern = new RegExp(RegExp.escape(text), 'i');
   const mayBeOdd = /[sk]/i.test(text);
   return (bytes) => {
     for (let at = 0; at < bytes.length; at += PIECE_BYTES) {

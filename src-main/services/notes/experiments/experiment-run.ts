@@ -331,7 +331,7 @@ export class ExperimentWatch {
   /** Resolves with the cluster's revision when the server has created the watch. */
   readonly opened: Promise<number>;
   readonly #subscription: WatchSubscription;
-  #reject: (error: Error) => void = () => {};
+  readonly #opening = Promise.withResolvers<number>();
 
   constructor(
     experiment: ExperimentRun,
@@ -339,11 +339,7 @@ export class ExperimentWatch {
     startRevision: number,
     onEvent: (text: string) => void,
   ) {
-    let resolve: (revision: number) => void = () => {};
-    this.opened = new Promise((done, reject) => {
-      resolve = done;
-      this.#reject = reject;
-    });
+    this.opened = this.#opening.promise;
     // A watch may be closed before anything awaits `opened`.
     this.opened.catch(() => {});
     const options = { key, rangeEnd: Buffer.alloc(0), startRevision, prevKv: false };
@@ -351,12 +347,12 @@ export class ExperimentWatch {
       experiment.etcd,
       options,
       (report) => {
-        if (report.kind === 'opened') resolve(report.revision);
+        if (report.kind === 'opened') this.#opening.resolve(report.revision);
         if (report.kind === 'compacted') {
           this.compactRevision = report.compactRevision;
           onEvent(`cancelled compact_revision=${report.compactRevision}`);
         }
-        if (report.kind === 'failed') this.#reject(failure('Unavailable', report.error));
+        if (report.kind === 'failed') this.#opening.reject(failure('Unavailable', report.error));
         if (report.kind !== 'events') return;
         this.events.push(...report.events);
         for (const event of report.events) onEvent(describeEvent(experiment, event));
@@ -368,7 +364,7 @@ export class ExperimentWatch {
 
   close(): void {
     this.#subscription.dispose();
-    this.#reject(failure('Cancelled', experimentsMessage('watchClosed')));
+    this.#opening.reject(failure('Cancelled', experimentsMessage('watchClosed')));
   }
 }
 

@@ -55,7 +55,7 @@ export function splitVote(
   const stood = new Map<number, Set<string>>();
   for (const { role, term, node } of roles) {
     if (role !== 'candidate') continue;
-    stood.set(term, (stood.get(term) ?? new Set()).add(node));
+    stood.getOrInsertComputed(term, () => new Set()).add(node);
   }
   for (const [term, nodes] of stood) {
     if (nodes.size >= quorum && !won.has(term)) return { term, candidates: [...nodes].sort() };

@@ -25,15 +25,12 @@ export class BoundedWatch implements Disposable {
   /** The watch was interrupted because its revisions are compacted. */
   isCompacted = false;
   readonly #watches: WatchSubscription[] = [];
-  #onOpened: (revision: number) => void = () => {};
-  #onFailed: (error: unknown) => void = () => {};
+  readonly #opening = Promise.withResolvers<number>();
   #unopened: number;
 
   /** A `startRevision` of 0 starts at the current revision. */
   constructor(etcd: EtcdConnection, spans: readonly Span[], startRevision: number, clock: Clock) {
-    this.opened = new Promise((resolve, reject) => {
-      [this.#onOpened, this.#onFailed] = [resolve, reject];
-    });
+    this.opened = this.#opening.promise;
     this.#unopened = spans.length;
     for (const { start, end } of spans) {
       const range = { key: Buffer.from(start), rangeEnd: Buffer.from(end ?? [0]) };
@@ -51,12 +48,12 @@ export class BoundedWatch implements Disposable {
 
   dispose(): void {
     for (const watch of this.#watches) watch.dispose();
-    this.#onOpened(this.revision);
+    this.#opening.resolve(this.revision);
   }
 
   #onReport(report: WatchReport): void {
     if (report.kind === 'opened') {
-      if (--this.#unopened === 0) this.#onOpened(report.revision);
+      if (--this.#unopened === 0) this.#opening.resolve(report.revision);
     } else if (report.kind === 'events') {
       for (const { kv } of report.events) if (kv !== undefined) this.tally.add(kv);
       this.revision = Math.max(this.revision, report.events.at(-1)?.kv?.modRevision ?? 0);
@@ -68,10 +65,10 @@ export class BoundedWatch implements Disposable {
       }
     } else {
       if (report.kind === 'compacted') this.isCompacted = true;
-      if (report.kind === 'reconnecting') this.#onFailed(report.error);
+      if (report.kind === 'reconnecting') this.#opening.reject(report.error);
       if (report.kind === 'failed') {
         const text = storageMessage('sampleRejected', { reason: report.error });
-        this.#onFailed(report.cause ?? failure('Unavailable', text));
+        this.#opening.reject(report.cause ?? failure('Unavailable', text));
       }
       this.interrupt();
     }

@@ -88,9 +88,7 @@ function pair(
     const textOf = (one: ReflectMessage) => (fields.get(one) ?? []).join();
     const byText = new Map<string, ReflectMessage[]>();
     for (const a of before.toReversed()) {
-      const same = byText.get(textOf(a)) ?? [];
-      same.push(a);
-      byText.set(textOf(a), same);
+      byText.getOrInsert(textOf(a), []).push(a);
     }
     for (const b of after) join(byText.get(textOf(b))?.pop(), b);
     const shared = (a: ReflectMessage, b: ReflectMessage) =>

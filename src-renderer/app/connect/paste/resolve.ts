@@ -1,4 +1,6 @@
 /** Chooses one connection among the sources in a text, and turns its settings into values for the form. */
+
+import { parseDurationMs } from '#base/duration.ts';
 import { hasWrongPort, isEndpoint } from '#contract/clusters/address.ts';
 import { splitAddresses } from '../addresses.ts';
 import { UNKNOWN } from './dialects.ts';
@@ -108,9 +110,8 @@ function percentDecode(text: string): string {
   }
 }
 
-/** Converts a duration such as "5s" or "1m30s". Anything else leaves the default. */
+/** Converts a duration such as "5s" or "1m30s" to whole seconds. Less than a second, or other text, leaves the default. */
 function seconds(text: string): string {
-  const [, minutes = '0', rest = '0'] = /^(?:(\d+)m)?(?:(\d+)s)?$/.exec(text) ?? [];
-  const all = 60 * Number(minutes) + Number(rest);
-  return all === 0 ? '' : String(all);
+  const ms = parseDurationMs(text) ?? 0;
+  return ms < 1_000 ? '' : String(Math.ceil(ms / 1_000));
 }

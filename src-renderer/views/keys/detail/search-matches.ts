@@ -9,8 +9,7 @@ const opened = new WeakMap<Query, Map<string, TextMatch>>();
 /** Returns where the current search matches a key's value. It is the same object until the user searches again. */
 export function searchMatchOf({ query, scan }: KeyResults, key: Uint8Array): TextMatch | null {
   if (scan.plan?.inValues !== true) return null;
-  const matches = opened.get(query) ?? new Map<string, TextMatch>();
-  opened.set(query, matches);
+  const matches = opened.getOrInsertComputed(query, () => new Map());
   const known = matches.get(key.toHex());
   if (known !== undefined) return known;
   const hit = scan.hits.find(({ row }) => equalBytes(row.key, key));

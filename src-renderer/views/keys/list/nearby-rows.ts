@@ -39,9 +39,7 @@ const texts = new WeakMap<KeyRow, string>();
 
 /** Returns `displayBytes` of a row's key, which is needed again for each page that arrives. */
 export function textOf(row: KeyRow): string {
-  const text = texts.get(row) ?? displayBytes(row.key);
-  texts.set(row, text);
-  return text;
+  return texts.getOrInsertComputed(row, () => displayBytes(row.key));
 }
 
 export function nearbyFlatRows(rows: Rows, block: number, separator: string): NearbyRows {

@@ -49,8 +49,7 @@ export function parseLines(text: string): NamedRevisions {
     }
     spans.set(span.upTo, span);
     if (shown === null) continue;
-    if (!lines.has(span.upTo)) lines.set(span.upTo, []);
-    lines.get(span.upTo)?.push(shown);
+    lines.getOrInsert(span.upTo, []).push(shown);
   }
   if (spans.size > 0) return { spans: [...spans.values()], lines };
   throw new UsageError(

@@ -32,5 +32,5 @@ test.each(['nodes.kill', 'clusters.start', 'users.enable', 'storage.compact'])(
 
 test('allows reads and edits, also if a field only contains the letters of a place', () => {
   expect(isAllowed('keys.put', { ...dev, key: new Uint8Array(1) }, 'keys')).toBe(true);
-  expect(isAllowed('values.match', { ...dev, reportsGaps: 1 }, 'keys')).toBe(true);
+  expect(isAllowed('values.match', { ...dev, text: 'a' }, 'keys')).toBe(true);
 });

@@ -54,13 +54,12 @@ export const VALUE_CALLS = {
   },
   /**
    * Returns for each value whether its stored or readable text contains `text`, ignoring case. Secret data never matches.
-   * With `reportsGaps`, a value that does not match but could not be searched completely gives null instead of false.
+   * A value that does not match but could not be searched completely gives null instead of false.
    */
   'values.match': {
     input: inCluster({
       items,
       text: z.string().min(1).max(4_096),
-      reportsGaps: z.boolean().optional(),
     }),
     output: gives<(boolean | null)[]>(),
     effect: 'app',

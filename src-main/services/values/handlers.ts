@@ -9,10 +9,7 @@ export function valueHandlers(
       'values.decode': (input) => decoder(input).decode(input.items, input),
       'values.preview': (input) => decoder(input).previews(input.items),
       'values.summarize': (input) => decoder(input).summarizeAll(input.changes),
-      'values.match': async (input) => {
-        const found = await decoder(input).match(input.items, input.text);
-        return input.reportsGaps ? found : found.map((result) => result === true);
-      },
+      'values.match': (input) => decoder(input).match(input.items, input.text),
       'values.encode': async (input) => ({
         value: await decoder(input).encode(input.type, input.json, input.base),
       }),

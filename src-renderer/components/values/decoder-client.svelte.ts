@@ -120,7 +120,6 @@ export class DecoderClient {
         clusterId: this.#clusterId,
         items: part,
         text,
-        reportsGaps: true,
       }),
     );
   }

@@ -1,13 +1,10 @@
 /** Turns the report of an export as manifests into text and into kubectl commands. */
 
-import {
-  APPLY_NOTES,
-  type ChangeNote,
-  type ManifestNote,
-  type ManifestReport,
-  type Pipeline,
-  type RecoveryStep,
-  type SkipNote,
+import type {
+  ManifestNote,
+  ManifestReport,
+  Pipeline,
+  RecoveryStep,
 } from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 
@@ -33,19 +30,13 @@ export const DISOWN: string[] = [
   `[{op: add, path: /metadata/managedFields, value: [{manager: ${RECOVERY_MANAGER}, operation: Update, fieldsType: FieldsV1, fieldsV1: {f:metadata: {f:labels: {f:${RECOVERY_MANAGER}: {}}}}}]}, {op: copy, from: /apiVersion, path: /metadata/managedFields/0/apiVersion}]`,
 ];
 
-export type ShownNote = ManifestNote & { id: SkipNote | ChangeNote };
-
 interface Step {
   id: RecoveryStep['id'] | 'stepAccount' | 'stepCreate' | 'stepDeploy';
   pipelines: Pipeline[];
 }
 
-export function shownNotes(notes: Iterable<ManifestNote>): ShownNote[] {
-  return [...notes].filter((note): note is ShownNote => !APPLY_NOTES.some((id) => id === note.id));
-}
-
 /** Returns a note as one line of English text, with at most `limit` objects. */
-export function describeNote({ id, count, objects }: ShownNote, limit: number): string {
+export function describeNote({ id, count, objects }: ManifestNote, limit: number): string {
   const shown = objects.slice(0, limit);
   const more = count > shown.length ? `, and ${count - shown.length} more` : '';
   return `${kubernetesMessage(id)}${count === 0 ? '' : `: ${shown.join(', ')}${more}`}.`;

@@ -49,20 +49,8 @@ export type ChangeNote =
   | 'addedDefinition'
   | 'clearSecret';
 
-/** Scripts for 0.10.0 and 0.11.0 choose the flags of `kubectl apply` by these notes. They have no text, and are not shown. */
-export const APPLY_NOTES = [
-  'managedByHelm',
-  'keptLastApplied',
-  'chartAppliedByKubectl',
-  'needsServerSide',
-  'defaultAccount',
-  'hasNulls',
-  'hasDuplicates',
-] as const;
-export type ApplyNote = (typeof APPLY_NOTES)[number];
-
 export interface ManifestNote {
-  id: SkipNote | ChangeNote | ApplyNote;
+  id: SkipNote | ChangeNote;
   count: number;
   /** The first few objects, such as `Pod shop/web-1`. */
   examples: string[];

@@ -7,7 +7,6 @@ import { inFull } from '#test/support/full.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import { within } from '../users/permitted-ranges.ts';
-import { hasNulls, isTooLargeToApply } from './apply-notes.ts';
 import { cleanObject } from './clean-object.ts';
 import { isRecreatedBy } from './generated.ts';
 import { HistoryClock } from './history-clock.ts';
@@ -165,15 +164,6 @@ it.each<[string, string, JsonObject, boolean]>([
     return { apiVersion, kind };
   };
   expect(isRecreatedBy(objectOf(type), { ...objectOf(controller), spec })).toBe(expected);
-});
-
-it('detects what client-side apply would reject or drop', () => {
-  const [html, plain] = ['<a>&</a>'.repeat(14_000), 'a'.repeat(140_000)];
-  expect(isTooLargeToApply({ data: { html } }, html)).toBe(true);
-  expect(isTooLargeToApply({ data: { plain } }, plain)).toBe(false);
-  expect(isTooLargeToApply({ metadata: { annotations: { plain } } }, plain)).toBe(true);
-  expect(hasNulls({ spec: [{ resources: null }] })).toBe(true);
-  expect(hasNulls({ spec: { metadata: { creationTimestamp: null } } })).toBe(false);
 });
 
 describe('HistoryClock', () => {

@@ -1,5 +1,4 @@
 import { displayText } from '#common/escapes.ts';
-import { shownNotes } from '#common/kubernetes/manifest-notes.ts';
 import type { ManifestNote } from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 
@@ -32,7 +31,7 @@ export class ManifestNotes {
 
   /** Yields YAML comments that list every omitted object. A blank line would extend a block scalar before them. */
   *comments(): Generator<string> {
-    for (const { id, objects } of shownNotes(this.#notes.values()).filter(isOmission)) {
+    for (const { id, objects } of this.#notes.values().filter(isOmission)) {
       yield `#\n# ${kubernetesMessage(id)}${objects.length === 0 ? '.' : ':'}\n`;
       for (let at = 0; at < objects.length; at += MAX_LISTED) {
         yield objects

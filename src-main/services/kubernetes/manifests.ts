@@ -12,7 +12,6 @@ import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { mask } from '../kubernetes-codec/mask.ts';
 import { toYaml } from '../kubernetes-codec/yaml.ts';
 import { failure } from '../shared/errors.ts';
-import { findAppliers, hasDuplicates, hasNulls, isTooLargeToApply } from './apply-notes.ts';
 import { cleanObject, isFinished, objectAt, objectsAt, typeOf } from './clean-object.ts';
 import { hasOnlyName, hasSelector, isDefaultAccount, isGenerated, ROOT_CA } from './generated.ts';
 import {
@@ -284,7 +283,6 @@ export class ManifestExport {
     }
     const difference = compareWithPresent(this.#reader.readObject, versions, label);
     if (difference !== null) this.#notes.add(...difference);
-    for (const id of findAppliers(object)) this.#notes.add(id, label);
     const { uid } = objectAt(object, 'metadata');
     const changes = cleanObject(object, {
       liveOwners: owners.alive,
@@ -302,10 +300,6 @@ export class ManifestExport {
     }
     if (reason !== undefined) changes.set(reason, []);
     if (isDefaultAccount(object)) this.#steps.restoreAccount(object, String(uid));
-    if (isTooLargeToApply(object, yaml)) this.#notes.add('needsServerSide', label);
-    if (this.#isBroad && isDefaultAccount(object)) this.#notes.add('defaultAccount', label);
-    if (isCustom(part.resource) && hasNulls(object)) this.#notes.add('hasNulls', label);
-    if (hasDuplicates(object)) this.#notes.add('hasDuplicates', label);
     let comments =
       part.revision === this.#selection.revision ? '' : `# As of revision ${part.revision}.\n`;
     for (const [id, values] of changes) {

@@ -49,23 +49,12 @@ describe.skipIf(!hasEtcd)('an export', () => {
     expect(stderr).toMatch(/kubectl create.*kubectl patch pv.*Deploy once.*kubectl replace -f/s);
   });
 
-  it('has the notes that choose the flags of an apply in its JSON, and nowhere else', async () => {
-    const annotations = { [LAST_APPLIED]: '{}' };
-    const containers = [{ env: [{ name: 'A' }, { name: 'A' }] }];
-    await putCore('/registry/pods/shop/web', 'Pod', { annotations }, { containers });
-    await putCore(PAGE, 'ConfigMap', {
-      annotations: { ...annotations, large: 'x'.repeat(200_000) },
-      labels: { 'app.kubernetes.io/managed-by': 'Helm' },
-      managedFields: [{ manager: 'helm', operation: 'Apply' }],
-    });
-    await putCore(ACCOUNT, 'ServiceAccount', { uid: 'a', labels: { team: 'a' } });
+  it("leaves out kubectl's copy of an applied object, and needs no further step", async () => {
+    await putCore(PAGE, 'ConfigMap', { annotations: { [LAST_APPLIED]: '{}' } });
     const file = join(dir, 'notes.yaml');
     const { stdout, stderr } = await keys('manifests', '-n', 'shop', '--json', '-o', file);
     const { notes, steps } = JSON.parse(stdout);
-    expect(notes.map(({ id }: { id: string }) => id).sort()).toEqual([
-      ...['chartAppliedByKubectl', 'defaultAccount', 'hasDuplicates', 'keptLastApplied'],
-      ...['managedByHelm', 'needsServerSide'],
-    ]);
+    expect(notes).toEqual([]);
     expect([steps, stderr]).toEqual([undefined, '']);
     expect(readFileSync(file, 'utf8')).not.toContain('last-applied');
   });

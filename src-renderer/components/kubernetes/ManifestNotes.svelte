@@ -1,14 +1,13 @@
 <!-- Lists what an export as manifests skipped or changed. Each note unfolds to its objects. -->
 <script lang="ts">
 import { localize } from '#api/errors.ts';
-import type { ShownNote } from '#common/kubernetes/manifest-notes.ts';
 import { LOSSES, type ManifestNote } from '#contract/kubernetes/manifests.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 import { kubernetesMessages } from './kubernetes-messages.ts';
 
-const { notes }: { notes: readonly ShownNote[] } = $props();
+const { notes }: { notes: readonly ManifestNote[] } = $props();
 const w = useMessages(kubernetesMessages);
 
 const MAX_SHOWN = 200;
@@ -30,10 +29,10 @@ const UNFOLDED: readonly ManifestNote['id'][] = [
   'stillUninstalled',
 ];
 
-const isWarning = ({ id }: ShownNote): boolean => WARNINGS.includes(id);
+const isWarning = ({ id }: ManifestNote): boolean => WARNINGS.includes(id);
 const sorted = $derived(notes.toSorted((a, b) => Number(isWarning(b)) - Number(isWarning(a))));
 
-function textOf({ id }: ShownNote): string {
+function textOf({ id }: ManifestNote): string {
   const { text, ref } = kubernetesMessage(id);
   return localize(text, ref);
 }

@@ -3,7 +3,6 @@
 import { type Snippet, untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import { errorText, isExpensive } from '#api/errors.ts';
-import { shownNotes } from '#common/kubernetes/manifest-notes.ts';
 import { isContainerKey } from '#common/kubernetes/store.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -60,7 +59,7 @@ let wasDeleted = $state(false);
 /** The file that the steps read, once the export has been saved or copied. */
 let savedName = $state('');
 const clusterId = $derived(cluster.id);
-const notes = $derived(shownNotes(run.report?.notes ?? []));
+const notes = $derived(run.report?.notes ?? []);
 const canSave = $derived((run.report?.objects ?? 0) > 0);
 const has = (...ids: ManifestNote['id'][]): boolean => notes.some(({ id }) => ids.includes(id));
 const decoder = untrack(() => decoderOf(client, cluster.id));

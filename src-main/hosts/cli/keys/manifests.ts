@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { CodedError, errorMessage } from '#base/errors.ts';
-import { describeNote, listSteps, shownNotes } from '#common/kubernetes/manifest-notes.ts';
+import { describeNote, listSteps } from '#common/kubernetes/manifest-notes.ts';
 import { pipelineFor } from '#common/shell/command.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import {
@@ -116,7 +116,7 @@ export async function exportManifests(
   });
 }
 
-/** A doubt about the revision is only a warning, because releases up to 0.8.0 exit with 0 for the same objects. */
+/** A doubt about the revision is only a warning, because the export has all objects of the revision that it names. */
 function isFailure({ id }: ManifestNote, flags: ManifestFlags): boolean {
   if (id === 'skippedSecret') return flags.secrets === undefined;
   return LOSSES.includes(id) && !REVISION_DOUBTS.includes(id);
@@ -139,7 +139,7 @@ function notesOf(
   // Without objects there is no file that lists the rest.
   const limitOf = (note: ManifestNote): number =>
     objects === 0 ? note.count : note.examples.length;
-  return shownNotes(notes)
+  return notes
     .map((note) => `${describeNote(note, limitOf(note))}${steps[note.id] ?? ''}\n`)
     .join('');
 }

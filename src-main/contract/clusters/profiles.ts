@@ -162,10 +162,7 @@ export const PROFILE_CALLS = {
     output: gives<ProfileView>(),
     effect: 'app',
   },
-  /**
-   * Replaces the profile. Stored secrets that it no longer uses are deleted. Without `metricsEndpoints`, the
-   * saved ones stay as long as the connection leads to the same members.
-   */
+  /** Replaces the profile. Stored secrets that it no longer uses are deleted. */
   'profiles.edit': {
     input: inCluster({
       ...profile.shape,

@@ -202,9 +202,7 @@ export class ConnectForm {
   #input(): AccessInput & { name: string } {
     const input = { name: this.name.trim() || this.suggestedName, ...this.fields.input() };
     const { metricsEndpoints } = this.fields;
-    // An edit needs the empty list to remove the saved addresses.
-    const isOmitted = metricsEndpoints.length === 0 && this.#savedId === null;
-    return isOmitted ? input : { ...input, metricsEndpoints };
+    return metricsEndpoints.length === 0 ? input : { ...input, metricsEndpoints };
   }
 }
 

@@ -259,7 +259,7 @@ describe('metrics addresses', () => {
     expect(suggestedMetrics(members, 'ssh')).toEqual(['127.0.0.1:2381']);
   });
 
-  it('are saved only if the user entered them, and removed with an empty list', () => {
+  it('are saved only if the user entered them', () => {
     const sent = (metrics: string, clusterId?: string) => {
       const { fake, form: connect } = form(clusterId);
       connect.fields.addresses = 'a';
@@ -269,7 +269,7 @@ describe('metrics addresses', () => {
     };
     expect(sent('')).not.toHaveProperty('metricsEndpoints');
     expect(sent('a:2381')).toMatchObject({ metricsEndpoints: ['a:2381'] });
-    expect(sent('', 'r-9')).toMatchObject({ metricsEndpoints: [] });
+    expect(sent('', 'r-9')).not.toHaveProperty('metricsEndpoints');
   });
 });
 

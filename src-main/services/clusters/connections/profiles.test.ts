@@ -48,14 +48,7 @@ it('profiles store, export and import metrics addresses, and keep them if an edi
   expect(profiles.settings(id)).toEqual({ metricsEndpoints });
   const imported = profilesFromFile(profilesAsFile(profiles.list()), new Set());
   expect(imported.profiles).toMatchObject([{ metricsEndpoints }]);
-  await profiles.edit(id, { ...input, name: 'renamed' });
+  await profiles.edit(id, { ...input, name: 'renamed' }, ['name']);
   expect(profiles.view(id)).toMatchObject({ name: 'renamed', metricsEndpoints });
-  expect(await profiles.edit(id, { ...input, metricsEndpoints: [] })).not.toHaveProperty(
-    'metricsEndpoints',
-  );
-
-  // Behind another route, the same addresses would be ports that the user never gave.
-  await profiles.edit(id, { ...input, metricsEndpoints });
-  await profiles.edit(id, { ...input, via: { kind: 'ssh', host: 'other' } });
-  expect(profiles.view(id).metricsEndpoints).toEqual([]);
+  expect(await profiles.edit(id, input)).not.toHaveProperty('metricsEndpoints');
 });

@@ -26,7 +26,7 @@ import { ProfileSecrets, type SecretsOptions } from '../secrets/profile-secrets.
 import type { Secrets } from '../secrets/secrets-files.ts';
 import { accessSettings, checkSocketRoutes, PEM_PARTS, withoutPassword } from './profile-access.ts';
 
-/** Each newer type of address has its own file, because earlier releases cannot start with such an address. */
+/** The connections are stored in one file for each type of address; see `fileNameOf`. */
 export const ALL_PROFILE_FILES = ['remotes.json', 'stores.json', 'sockets.json'] as const;
 type FileName = (typeof ALL_PROFILE_FILES)[number];
 const MAX_REMOTES = 200;
@@ -204,10 +204,7 @@ export class RemoteProfiles {
     return this.#queue.take(() => {
       const before = this.get(id);
       const changes = only && Object.fromEntries(only.map((field) => [field, given[field]]));
-      const input = changes === undefined ? given : { ...inputOf(before), ...changes };
-      // Clients of earlier releases do not know the metrics addresses, and must not erase them.
-      const saved = isSameTarget(before, input) ? before.metricsEndpoints : undefined;
-      return this.#put(id, { ...input, metricsEndpoints: input.metricsEndpoints ?? saved });
+      return this.#put(id, changes === undefined ? given : { ...inputOf(before), ...changes });
     });
   }
 

@@ -35,6 +35,7 @@ import {
   watchCommand,
 } from './progress-data.ts';
 import { APP_QUERIES, CLUSTER_QUERIES, keysThenAndNow, started, until } from './queries.ts';
+import { RELEASES } from './releases.ts';
 import { keysOfUp, type Responses } from './responses.ts';
 import {
   addressFlags,
@@ -56,7 +57,6 @@ import {
   STAGED_PORTS,
   stagedClusterDir,
 } from './staged-data.ts';
-import { RELEASES } from './transcripts/recordings.ts';
 
 /** `--raise-revision` adds at least this much. */
 const RAISE = 1_000_000;
@@ -154,12 +154,7 @@ function describeData(release: string): void {
 
     it.each([
       ['undoes a finished command', 'b1', '/cli-deleted/', { undo: 3 }],
-      [
-        'resumes and then undoes a killed command',
-        'b2',
-        '/cli-killed/',
-        { 'go-on': 0, undo: MANY },
-      ],
+      ['resumes and then undoes a killed command', 'b2', '/cli-killed/', { resume: 0, undo: MANY }],
     ])('%s, with the cluster selected by its address', async (_, id, prefix, steps) => {
       for (const [verb, count] of Object.entries(steps)) {
         await command(ROOT, ['keys', verb, id, ...addressFlags(home)]);
@@ -396,17 +391,14 @@ function describeData(release: string): void {
     }
   });
 
-  it('its keys can be imported from either format', async () => {
-    const cluster = { name: 'Imported', nodes: 1, basePort: await freeBasePort(2) };
+  it.each(['jsonl', 'yaml'])('its keys can be imported from %s', async (format) => {
+    const cluster = { name: `From ${format}`, nodes: 1, basePort: await freeBasePort(2) };
     const { id: clusterId } = await app.call('clusters.createLocal', cluster);
     await started(app, clusterId);
-    for (const format of ['jsonl', 'yaml']) {
-      await app.call('keys.deleteRange', { clusterId, key: Buffer.of(0), rangeEnd: Buffer.of(0) });
-      await importKeys(app, clusterId, format, join(home, 'files', `orders.${format}`));
-      expect(newest(await keysThenAndNow(app, clusterId)), format).toEqual(
-        newest(then.clusters.orders?.['keys at the oldest and the newest revision']),
-      );
-    }
+    await importKeys(app, clusterId, format, join(home, 'files', `orders.${format}`));
+    expect(newest(await keysThenAndNow(app, clusterId))).toEqual(
+      newest(then.clusters.orders?.['keys at the oldest and the newest revision']),
+    );
   });
 
   it('its connections file can be imported', async () => {

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { type AppProgram, command, type Reply } from './program.ts';
 import { PROXY_PORT, SECURED } from './secured.ts';
+import { storedBackups, storedDecoding } from './stored.ts';
 
 const SCHEMA = 'syntax = "proto3"; package shop; message Order { string item = 1; }';
 
@@ -47,8 +48,8 @@ export async function writeLaterOperations(
 
 export async function readLaterData(app: AppProgram): Promise<Reply> {
   const clusterId = 'orders';
-  const { last, failure, isMissing, folder } = await app.call('backups.status', { clusterId });
+  const backups = await app.call('backups.status', { clusterId });
   const items = [{ key: Buffer.from('/proto/1'), value: Buffer.from('\n\x03tea') }];
   const [decoded] = await app.call('values.decode', { clusterId, items });
-  return { backups: { last, failure, isMissing, folder }, decoded };
+  return { backups: storedBackups(backups), decoded: storedDecoding(decoded) };
 }

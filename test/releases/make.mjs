@@ -1,6 +1,6 @@
 // Records a release for the tests in this folder: node test/releases/make.mjs <built checkout> <release name>
-// It writes test/releases/<name>/ with data.tar.gz (sample user data) and answers.json (the release's responses about
-// that data).
+// It writes test/releases/<name>/ with data.tar.gz (sample user data) and answers.json (the content of that data).
+// It uses today's contract, so record a release before the contract changes again.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

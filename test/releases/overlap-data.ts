@@ -7,6 +7,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { SlowLink } from '#remote/testing/slow-link.ts';
 import { type AppProgram, command, type Reply } from './program.ts';
 import { asJson, SECURED, tlsFlags } from './secured.ts';
+import { storedRequest } from './stored.ts';
 
 /** The operations b1 and b2 were deleting these prefixes when they were killed. */
 export const OVERLAPPED = ['/overlapped-1/', '/overlapped-2/'] as const;
@@ -75,6 +76,10 @@ export async function readKeptFolder(app: AppProgram, home: string): Promise<Rep
     path: join(home, 'kept'),
   });
   const input = { clusterId, filter: {}, newest: 1_000, withMessages: true };
-  const [{ rows }] = await app.follow('clients.requests', input, () => true);
-  return asJson({ keys: snapshot.keys, requests: snapshot.keptRequests, rows });
+  const { rows } = await app.first('clients.requests', input);
+  return asJson({
+    keys: snapshot.keys,
+    requests: snapshot.keptRequests,
+    rows: rows.map(storedRequest),
+  });
 }

@@ -1,7 +1,6 @@
 /**
- * A client written against the first release: it starts the app, reads the printed address, and calls the app as the
- * renderer does. It must keep working unchanged, so it is not adapted when the app changes and imports none of the
- * app's code.
+ * A client of a built checkout's app: it starts the app, reads the printed address, and calls the app as the renderer
+ * does. It imports none of the app's code, because it also records the data of a release.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -65,6 +64,12 @@ export class AppProgram {
       this.#send(isDone ? { t: 'close', id: frame.id } : { t: 'credit', id: frame.id, credits: 1 });
       return isDone ? all : undefined;
     });
+  }
+
+  /** Returns the first item of a stream. */
+  async first(name: string, input: object = {}): Promise<Reply> {
+    const [item] = await this.follow(name, input, () => true);
+    return item;
   }
 
   /** Sends Ctrl-C and waits for the app to exit. */

@@ -67,7 +67,6 @@ async function writePosition(checkout: string, app: AppProgram, home: string): P
   await app.call('keys.delete', { clusterId, keys: [key] });
 }
 
-export async function readWorkspace(app: AppProgram): Promise<Reply> {
-  const [entries] = await app.follow('workspace.follow', {}, () => true);
-  return entries;
+export function readWorkspace(app: AppProgram): Promise<Reply> {
+  return app.first('workspace.follow');
 }

@@ -1,9 +1,17 @@
 /**
- * The queries that run on the release that wrote the data, and on every later release that opens it. The responses must
- * be equal except for added fields, so no query reads transient state.
+ * The queries that run on the release that wrote the data, and on the current build. They return only stored content,
+ * which must be equal except for added fields.
  */
 import { createHash } from 'node:crypto';
 import type { AppProgram, Reply } from './program.ts';
+import {
+  storedChange,
+  storedCluster,
+  storedConnection,
+  storedKey,
+  storedMember,
+  storedSettings,
+} from './stored.ts';
 
 type Query = (app: AppProgram) => Promise<Reply>;
 type ClusterQuery = (app: AppProgram, clusterId: string) => Promise<Reply>;
@@ -13,8 +21,8 @@ const MAX_SHOWN_BYTES = 1_000;
 const EVERY_KEY = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
 
 export const APP_QUERIES: Record<string, Query> = {
-  settings: (app) => app.call('settings.get'),
-  'own notes': (app) => app.call('notes.own'),
+  settings: async (app) => storedSettings(await app.first('settings.follow')),
+  'own notes': (app) => app.first('notes.followOwn'),
   /** The user's notes are attached to these rows. */
   'rows of the notes': async (app) => {
     const topics = await app.call('notes.list');
@@ -24,18 +32,12 @@ export const APP_QUERIES: Record<string, Query> = {
     ];
     return Object.fromEntries(topics.map(rowIds));
   },
-  scenarios: async (app) => {
-    const scenarios = await app.call('scenarios.list');
-    return Object.fromEntries(scenarios.map(({ id }: Reply) => [id, {}]));
-  },
-  'clusters, in their order': async (app) => {
-    const clusters = await app.call('clusters.list');
-    return clusters.map(({ upCount, health, alarms, lastCrash, ...lasting }: Reply) => lasting);
-  },
+  'clusters, in their order': async (app) => (await app.call('clusters.list')).map(storedCluster),
   'profiles of remote clusters': async (app) => {
     const clusters = await app.call('clusters.list');
     const remote = clusters.filter(({ kind }: Reply) => kind === 'remote');
-    return Promise.all(remote.map(({ id }: Reply) => app.call('profiles.get', { clusterId: id })));
+    const profiles = remote.map(({ id }: Reply) => app.call('profiles.get', { clusterId: id }));
+    return (await Promise.all(profiles)).map(storedConnection);
   },
 };
 
@@ -55,9 +57,7 @@ export const CLUSTER_QUERIES: Record<string, ClusterQuery> = {
     return {
       clusterIdHex: seen.at(-1).clusterIdHex,
       token,
-      members: members.map(({ id, name, isLearner, peerUrls, clientUrls, node }: Reply) => {
-        return { id, name, isLearner, peerUrls, clientUrls, node };
-      }),
+      members: members.map(storedMember),
     };
   },
   'keys at the oldest and the newest revision': keysThenAndNow,
@@ -68,11 +68,11 @@ export const CLUSTER_QUERIES: Record<string, ClusterQuery> = {
       kind === 'events' && events.at(-1).modRevision >= newest;
     const items = await app.follow('watch.open', from, isNewest);
     return items.flatMap(({ events = [] }) =>
-      events.map(({ receivedAtMs, ...event }: Reply) => readable(event)),
+      events.map((event: Reply) => readable(storedChange(event))),
     );
   },
   leases: async (app, clusterId) => {
-    const [first] = await app.follow('leases.follow', { clusterId }, () => true);
+    const first = await app.first('leases.follow', { clusterId });
     const ids: string[] = first.added.split(' ').filter(Boolean).sort();
     const ask = async (id: string) => {
       const { grantedTtl, keys } = await app.call('leases.keys', { clusterId, id });
@@ -91,9 +91,7 @@ async function keysAt(app: AppProgram, clusterId: string, revision: number): Pro
   const all = { clusterId, prefix: Buffer.alloc(0), limit: 1_000, revision };
   const { rows, count } = await app.call('keys.list', all);
   const keys = rows.map(({ key }: Reply) => app.call('keys.get', { clusterId, key, revision }));
-  const found = (await Promise.all(keys)).map(({ leaseTtl, revision: readAt, ...row }) =>
-    readable(row),
-  );
+  const found = (await Promise.all(keys)).map((row) => readable(storedKey(row)));
   return { count, keys: found };
 }
 

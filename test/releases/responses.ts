@@ -1,4 +1,4 @@
-/** The responses that a release gives about its data after reopening it, as recorded in answers.json. */
+/** The stored content that a release finds in its data after reopening it, as recorded in answers.json. */
 import { join } from 'node:path';
 import { readLaterData } from './later-data.ts';
 import { readKeptFolder } from './overlap-data.ts';

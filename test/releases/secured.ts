@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AppProgram, Reply } from './program.ts';
+import { storedOperation, storedUsers } from './stored.ts';
 
 export const PASSPHRASE = 'Zwölf Monde';
 export const PROXY_PORT = 9_790;
@@ -50,10 +51,10 @@ export async function keysBelow(app: AppProgram, prefix: string): Promise<Record
 
 export const SECURED_QUERIES: Record<string, (app: AppProgram) => Promise<Reply>> = {
   'users and roles': async (app) =>
-    asJson(await app.call('users.table', { clusterId: SECURED.clusterId })),
+    asJson(storedUsers(await app.call('users.table', { clusterId: SECURED.clusterId }))),
   'operations on many keys': async (app) => {
-    const input = { clusterId: SECURED.clusterId };
-    return asJson((await app.follow('keys.operations', input, () => true)).at(-1));
+    const operations = await app.first('keys.operations', { clusterId: SECURED.clusterId });
+    return asJson(operations.map(storedOperation));
   },
 };
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { responseTo } from '#test/releases/database-responses.ts';
-import { RELEASES as ALL_RELEASES } from '#test/releases/transcripts/recordings.ts';
+import { RELEASES as ALL_RELEASES } from '#test/releases/releases.ts';
 import { etcdctl, ROOT, TestCluster } from '#test/support/cluster.ts';
 import {
   ENGINE_URL,

@@ -15,6 +15,7 @@ import {
   credentialsOf,
   promptedPassword,
 } from '../target/credentials.ts';
+import { applicableEnv } from '../target/inherited.ts';
 import type { CommonOptions } from './clusters.ts';
 
 type NodeAction = (typeof NODE_ACTIONS)[number];
@@ -63,12 +64,15 @@ export async function runFault(
   }
   const result = await (cluster === undefined
     ? inRun(name, selection)
-    : withLogin(options, output, (user) =>
-        inNamed(name as Failure | 'heal', cluster, selection, options, user),
+    : withLogin(options, output, (login) =>
+        inNamed(name as Failure | 'heal', cluster, selection, options, login),
       ));
   output.out(`${options.json ? JSON.stringify(result) : SUMMARIES[name](result)}\n`);
   return EXIT_OK;
 }
+
+/** Returns the user that logs in to the cluster at these addresses, if any. */
+type LoginAt = (endpoints: readonly string[]) => Credentials['user'];
 
 /**
  * ETCDCTL_USER often names the user of the application under test, so it applies only if the cluster rejects
@@ -77,12 +81,13 @@ export async function runFault(
 async function withLogin(
   options: FaultOptions,
   output: Output,
-  work: (user: Credentials['user']) => Promise<Result>,
+  work: (login: LoginAt) => Promise<Result>,
 ): Promise<Result> {
   const flags = { ...options, ...(await promptedPassword(options, process.env, output)) };
-  const asUser = () => work(credentialsOf(flags, process.env).user);
+  const asUser = () =>
+    work((endpoints) => credentialsOf(flags, applicableEnv(process.env, flags, endpoints)).user);
   if (flags.user !== undefined) return asUser();
-  return work(undefined).catch((error: unknown) => {
+  return work(() => undefined).catch((error: unknown) => {
     const isDenied =
       error instanceof CodedError && ['Unauthenticated', 'PermissionDenied'].includes(error.code);
     if (isDenied && process.env.ETCDCTL_USER) return asUser();
@@ -106,11 +111,12 @@ async function inNamed(
   cluster: string,
   selection: Record<string, string>,
   options: FaultOptions,
-  user: Credentials['user'],
+  loginAt: LoginAt,
 ): Promise<Result> {
-  const { callUp, findUp } = await import('./up-control.ts');
+  const { callUp, findUp, upEndpoints } = await import('./up-control.ts');
   const folder = await findUp(cluster, options);
-  if (folder === undefined) return inSaved(failure, cluster, selection, options, user);
+  if (folder === undefined) return inSaved(failure, cluster, selection, options, loginAt);
+  const user = loginAt(await upEndpoints(folder));
   const login = user && { user: user.name, password: user.password };
   const result = await callUp<Result>(folder, failure, { ...selection, ...login });
   if (result !== undefined) return result;
@@ -123,12 +129,13 @@ async function inSaved(
   cluster: string,
   selection: Record<string, string>,
   options: FaultOptions,
-  user: Credentials['user'],
+  loginAt: LoginAt,
 ): Promise<Partial<FailureResult>> {
   const { withDataFolder } = await import('../data-folder.ts');
   const { findLocal } = await import('./find-cluster.ts');
   return withDataFolder(options, async (client) => {
-    const { id: clusterId } = await findLocal(client, cluster);
+    const { id: clusterId, endpoints } = await findLocal(client, cluster);
+    const user = loginAt(endpoints);
     const input = { clusterId, ...(user && { user }) };
     return failure === 'heal'
       ? client.call('faults.heal', input)

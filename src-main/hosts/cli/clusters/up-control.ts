@@ -7,6 +7,8 @@ import { join } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { dataDirKind, defaultDataDir, UP_FOLDER } from '#supervisor/data-dir.ts';
+import { readDefinition } from '#supervisor/definition.ts';
+import { clientUrl } from '#supervisor/layout.ts';
 import type { DataFolderOptions } from '../data-folder.ts';
 import { callControl, serveCommands } from '../run/run-control.ts';
 
@@ -32,6 +34,11 @@ export async function callUp<Result>(
 ): Promise<Result | undefined> {
   const url = await readFile(join(folder, URL_FILE), 'utf8').catch(() => undefined);
   return url === undefined ? undefined : callControl<Result>(url.trim(), name, query);
+}
+
+export async function upEndpoints(folder: string): Promise<string[]> {
+  const definition = await readDefinition(folder);
+  return definition?.nodes.map(clientUrl) ?? [];
 }
 
 export async function isUpFolder(dir: string): Promise<boolean> {

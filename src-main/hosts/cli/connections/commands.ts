@@ -9,6 +9,7 @@ import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output
 import { table } from '../output/table.ts';
 import { removedData } from '../removed-data.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
+import { inheritedPassword } from '../target/inherited.ts';
 import { accessOf, findSaved, formatConnections, testAccess, withProfile } from './saved.ts';
 import { readTextFile } from './text-file.ts';
 
@@ -33,9 +34,10 @@ export async function test(name: string, flags: CommonFlags, output: Output): Pr
     const { id: clusterId, etcdClusterId } = cluster;
     const access = { ...accessOf(profile), clusterId, etcdClusterId };
     if (access.user !== undefined && !profile.hasPassword) {
-      access.user.password = process.env.ETCDCTL_PASSWORD || undefined;
+      access.user.password = inheritedPassword(profile);
       if (access.user.password === undefined) {
-        const hint = 'set ETCDCTL_PASSWORD, or RAFTDECK_PASSPHRASE_FILE if a passphrase locks it';
+        const hint =
+          'set ETCDCTL_PASSWORD and unset ETCDCTL_ENDPOINTS, or set RAFTDECK_PASSPHRASE_FILE if a passphrase locks it';
         throw new CodedError('Unauthenticated', `the password of ${profile.user} is not known`, {
           hint,
         });

@@ -16,6 +16,7 @@ import { withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
+import { inheritedPassword, withoutLogin } from '../target/inherited.ts';
 import type { CommonFlags } from './commands.ts';
 import { findPods, withPodCredentials } from './kubernetes.ts';
 import { accessOf, findSaved, formatConnections, testAccess } from './saved.ts';
@@ -58,14 +59,16 @@ export async function add(name: string, flags: SaveFlags, output: Output): Promi
 
 /** Of the variables, only secrets apply, because the shell's others may be meant for another cluster. */
 export async function edit(wanted: string, flags: SaveFlags, output: Output): Promise<number> {
-  const { ETCDCTL_PASSWORD, ZOOKEEPER_PASSWORD, RAFTDECK_KEY_PASSPHRASE } = process.env;
-  const env = { ETCDCTL_PASSWORD, ZOOKEEPER_PASSWORD, RAFTDECK_KEY_PASSPHRASE };
+  const { ZOOKEEPER_PASSWORD, RAFTDECK_KEY_PASSPHRASE } = process.env;
   const { clusterId, access, others, changed } = await withSharedFolder(flags, async (client) => {
     const { cluster, profile } = await findSaved(client, wanted);
     const { id: clusterId } = cluster;
     const { name = cluster.name } = flags;
     if (name !== cluster.name) await requireFreeName(client, name);
     const before = accessOf(profile);
+    const endpoints = flags.endpoints?.split(',') ?? profile.endpoints;
+    const ETCDCTL_PASSWORD = inheritedPassword({ ...profile, endpoints });
+    const env = { ETCDCTL_PASSWORD, ZOOKEEPER_PASSWORD, RAFTDECK_KEY_PASSPHRASE };
     const given = withSavedUser(flags, profile, env);
     const access = await settingsOf(client, before, given, env, output);
     const others = await distinctIds(client, access, flags, clusterId);
@@ -119,7 +122,8 @@ async function settingsOf(
 ): Promise<AccessInput> {
   const pods = await findPods(client, flags);
   if (pods !== null) {
-    const own = { ...env, ETCDCTL_ENDPOINTS: '', ETCDCTL_DISCOVERY_SRV: '' };
+    const inherited = env.ETCDCTL_ENDPOINTS ? withoutLogin(env) : env;
+    const own = { ...inherited, ETCDCTL_ENDPOINTS: '', ETCDCTL_DISCOVERY_SRV: '' };
     const access = await applyFlags({ ...before, ...pods }, flags, own, output);
     return withPodCredentials(client, access, pods.via, output);
   }

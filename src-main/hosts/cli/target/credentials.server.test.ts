@@ -112,6 +112,47 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     },
   );
 
+  it('in the variables reach only the cluster that ETCDCTL_ENDPOINTS names', async () => {
+    // Staging has the same password, so a command that sent it there would succeed.
+    const staging = await startMember('etcd', ['--bcrypt-cost', '4']);
+    onTestFinished(() => staging.dispose());
+    const ctl = (...args: string[]) => etcdctl('--endpoints', staging.address, ...args);
+    enableAuth(ctl);
+    const { id } = await app.client.call('clusters.addRemote', {
+      name: 'staging',
+      endpoints: [staging.address],
+    });
+    onTestFinished(
+      async () =>
+        void (await app.client.call('clusters.remove', { clusterId: id, deleteData: true })),
+    );
+    const login = { ETCDCTL_USER: 'root', ETCDCTL_PASSWORD: 'secret' };
+    const production = { ...login, ETCDCTL_ENDPOINTS: remote.address };
+    for (const line of [
+      'keys put /leak v --cluster staging',
+      `keys put /leak v --endpoints ${staging.address}`,
+      `keys list --endpoints ${staging.address}`,
+      'keys put /leak v --cluster staging --user root',
+      'connections edit staging --user root',
+      `connections add copy --endpoints ${staging.address} --user root`,
+    ]) {
+      expect((await run(line.split(' '), production)).code, line).not.toBe(0);
+    }
+    expect(ctl(...ROOT, 'get', '/leak')).toBe('');
+
+    const named = {
+      ...login,
+      ETCDCTL_ENDPOINTS: staging.address.replace('127.0.0.1', 'localhost'),
+    };
+    expect(await put('/named', ['--cluster', 'staging'], named)).toMatchObject({ code: 0 });
+    // Without the variables, this command would run as the saved root.
+    const refused = await put('/gained', ['--cluster', 'saved'], named);
+    expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('not for this one') });
+    expect(await put('/app/own', ['--cluster', 'saved', ...LIMITED], named)).toMatchObject({
+      code: 0,
+    });
+  });
+
   it('are tried again by each command after the open app was rejected', async () => {
     const ctl = (...args: string[]) => etcdctl('--endpoints', remote.address, ...args);
     const addUser = () => {

@@ -9,7 +9,13 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { FastRandom } from '../bench/measure/random.ts';
-import { type Drill, generateDrill, isShown, KINDS, passesFilter } from '../e2e/drills/accident.ts';
+import {
+  type Drill,
+  generateDrill,
+  isShown,
+  KINDS,
+  rewritingDrill,
+} from '../e2e/drills/accident.ts';
 import type { Change, TeamLog } from '../e2e/drills/model.ts';
 import { readStore, STORES, type Store, stage } from '../e2e/drills/store.ts';
 import { TestClient } from '../support/client.ts';
@@ -60,13 +66,9 @@ async function recover(operator: Operator, drill: Drill, log: TeamLog) {
     ...(search.onlyDeletions ? ['--deleted'] : []),
   ];
   const list = async (...args: string[]): Promise<Line[]> => {
-    const { code, stdout, stderr } = await operator.run([
-      'changes',
-      '--per-key',
-      ...filters,
-      ...args,
-    ]);
-    expect(code, `${label}: ${stderr}`).toBe(0);
+    const { code, stdout, stderr } = await operator.run(['changes', ...filters, ...args]);
+    const mayLack = args.includes('--rev') && /only net changes|were not searched/.test(stderr);
+    expect(code, `${label}: ${stderr}`).toBe(mayLack ? 1 : 0);
     const lines = stdout
       .split('\n')
       .filter((text) => text.includes(drill.team))
@@ -101,13 +103,13 @@ async function recover(operator: Operator, drill: Drill, log: TeamLog) {
   const revisionCount = new Set(lines.map(({ revision }) => revision)).size;
   expect([revisions, code], label).toEqual([revisionCount, isComplete ? 0 : 1]);
 
-  // A range has all keys of its revisions, and a pipe only those of its lines.
+  // A range has all matching keys of its revisions, and a pipe only those of its lines.
   const standsFor = ({ revision, text }: Line, change: Change) =>
     revision === change.revision && (drill.method === 'row' || text.includes(`  ${change.key}  `));
   const chosen = readable.filter(
     (one) =>
       lines.some((line) => standsFor(line, one)) &&
-      passesFilter(one, search) &&
+      isShown(one, search) &&
       operator.canWrite(one.key),
   );
   const reverted = log.revert(chosen, !unchecked);
@@ -131,6 +133,34 @@ function restrict(ctl: (...args: string[]) => string, logs: Iterable<TeamLog>): 
 }
 
 describe.runIf(hasEtcd)('the commands', inFull, () => {
+  it.each([STORES[0], STORES[2]] as Store[])(
+    'never write a value from the middle of 50 rewrites in a $name',
+    async (store) => {
+      const cluster = await TestCluster.start({ engine: 'etcd' });
+      onTestFinished(() => cluster.dispose());
+      const { client, clientUrl } = cluster.at(0);
+      const drills = [1, 2, 3].map(rewritingDrill);
+      const logs = await stage(client, store, drills);
+      const env = { RAFTDECK_DATA_DIR: join(await tempDir(), 'data') };
+      const keys = (args: string[], input?: string) =>
+        raftdeck(['keys', ...args, '--endpoints', clientUrl], env, input).exit;
+      const isNet = store.ballastMib > 0;
+      const expected = await readStore(client);
+      for (const [i, [drill, log]] of [...logs].entries()) {
+        const range = `${log.firstOfAccident}..${log.changes.at(-1)?.revision}`;
+        const prefix = ['--prefix', drill.search.prefix];
+        const listed = await keys(['changes', '--rev', range, ...prefix]);
+        expect(listed.code, listed.stderr).toBe(isNet ? 1 : 0);
+        const method = [[range, ...prefix], ['-'], [range, '--search', drill.team]][i] as string[];
+        const { code, stderr } = await keys(['revert', ...method, '--yes'], listed.stdout);
+        const isRefused = isNet && i > 0;
+        expect(code, stderr).toBe(isRefused ? 1 : 0);
+        if (!isRefused) for (const { key } of drill.keys.old) expected.set(key, 'good');
+        expect(await readStore(client), method.join(' ')).toEqual(expected);
+      }
+    },
+  );
+
   it.each(BATCHES)(
     'recover the accidents from seed $first in a $store.name (restricted user over TLS: $isRestricted)',
     { timeout: 240_000 + SEEDS_PER_STORE * 60_000 },

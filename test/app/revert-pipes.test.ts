@@ -54,7 +54,7 @@ describe.runIf(hasEtcd)('a pipe through grep', { ...inFull, timeout: 600_000 }, 
       const accident = log.changes.filter(({ revision }) => log.isAccident(revision));
       // Among net changes, the first of two deploys is hidden by the second.
       const replay = drill.kind === 'repeated deploy' ? '--replay' : '';
-      const list = `${keys} changes --per-key /${drill.team}/ --rev ${log.firstOfAccident}.. ${replay}`;
+      const list = `${keys} changes /${drill.team}/ --rev ${log.firstOfAccident}.. ${replay}`;
       // Half of the drills start with grep -v. The other grep then restores the rest.
       const order = drill.seed % 2 === 0 ? [true, false] : [false, true];
       const saved = `'${RAFTDECK_DATA_DIR}.lines'`;

@@ -50,6 +50,7 @@ const STILL_CONSTANT: Record<string, (keyof Spent)[]> = {
 const SAME_RESULT: Record<string, string> = {
   'clients.follow': 'etcd does not report its clients.',
   'clients.requests': 'etcd does not report its requests.',
+  'history.matches': 'It reads each of a limited number of changes.',
   'history.operation': 'The keys are read from the journal.',
   'history.summaries': 'It reads each of a limited number of changes.',
   'keys.countFolders': 'It counts each of a limited number of folders.',

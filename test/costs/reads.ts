@@ -182,6 +182,7 @@ export const READS: Read[] = [
   call('history.entry', (scene) => ({ filter, ...newest(scene) })),
   call('history.otherKeys', (scene) => ({ filter, ...newest(scene) })),
   call('history.summaries', (scene) => ({ changes: [edit(scene)] })),
+  call('history.matches', (scene) => ({ search: { words: ['absent'] }, changes: [edit(scene)] })),
   call('history.operation', async (scene) => ({ filter, ...(await operation(scene)) })),
   call('history.values', edit),
   stream('history.revertCheck', (scene) => ({ filter, includesLeased: true, ...newest(scene) })),

@@ -12,6 +12,7 @@ const MAX_TIMES = 1_000;
 export const MAX_PAGE_ENTRIES = 1_000;
 export const MAX_CHANGES_NAMED = 50;
 export const MAX_SUMMARIES = 40;
+export const MAX_MATCHED_CHANGES = 1_000;
 export const MAX_SELECTED_REVISIONS = 100_000;
 export const MAX_ENTRY_CHANGES = 100_000;
 
@@ -55,17 +56,28 @@ const selectedRevision = z
     keys: z.array(nonEmptyKey).max(MAX_ENTRY_CHANGES),
     /** Exactly these keys are reverted, so the revision need not be read again. They may be a part of its keys. */
     hasAllKeys: z.boolean().optional(),
+    /**
+     * The selection is meant to reach back to this revision, but may lack earlier changes of these keys. The revert fails
+     * if one of them would get a value that was written since.
+     */
+    netSince: changeRevision.optional(),
   })
   .strict();
 export type SelectedRevision = z.output<typeof selectedRevision>;
 /** Several revisions, of which `revision` is the newest. */
 const selection = z.array(selectedRevision).min(1).max(MAX_SELECTED_REVISIONS).optional();
+const keyAtRevision = z.object({ key: nonEmptyKey, revision: changeRevision }).strict();
 const preview = { checkedAt: changeRevision, digest: z.string().max(64) };
 
 const reverted = {
   filter,
   revision: changeRevision,
   selection,
+  /** Each of these is reverted as one change, instead of the selected revisions in it. That needs no list of its changes. */
+  spans: z
+    .array(z.object({ after: revision, upTo: changeRevision }).strict())
+    .max(MAX_SELECTED_REVISIONS)
+    .optional(),
   includesLeased: z.boolean(),
   /** With `includesLeased`, a deleted key returns with its lease if that can be attached. Otherwise it never expires. */
   attachesLeases: z.boolean().optional(),
@@ -183,12 +195,16 @@ export const HISTORY_CALLS = {
   },
   /** Describes each change, or returns null for one whose values were compacted. All values are read concurrently. */
   'history.summaries': {
-    input: inCluster({
-      changes: z
-        .array(z.object({ key: nonEmptyKey, revision: changeRevision }).strict())
-        .max(MAX_SUMMARIES),
-    }),
+    input: inCluster({ changes: z.array(keyAtRevision).max(MAX_SUMMARIES) }),
     output: gives<(ValueSummary | null)[]>(),
+    effect: 'read',
+    cost: 'result',
+    needs: 'history',
+  },
+  /** Returns for each change whether it passes a search, or null if its values cannot be searched. Throws Compacted. */
+  'history.matches': {
+    input: inCluster({ search, changes: z.array(keyAtRevision).max(MAX_MATCHED_CHANGES) }),
+    output: gives<(boolean | null)[]>(),
     effect: 'read',
     cost: 'result',
     needs: 'history',
@@ -290,6 +306,8 @@ export interface HistoryEntry {
   prefix?: Uint8Array;
   /** The entry is from `history.netPage`, so it may lack keys. `history.entry` has all of them. */
   isNet?: true;
+  /** One of its keys may have earlier writes that the net changes do not list, although they are in their span. */
+  hidesEarlier?: true;
   /** Describes the first change. Null if its values are unknown. */
   summary: ValueSummary | null;
   /** With `omitsSummaries`, the size of the value that the first change wrote. It estimates the cost of the summary. */

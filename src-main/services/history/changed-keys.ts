@@ -63,18 +63,25 @@ export async function findSelectedKeys(
   return found.flat();
 }
 
+/** Returns the keys that differ between the ends of a span, from two lists of keys. Throws Compacted. */
+export async function findNetChanges(
+  source: HistorySource,
+  filter: HistoryFilter,
+  span: RevisionSpan,
+  signal: AbortSignal,
+): Promise<KeyChange[]> {
+  const ranges = await listedRanges(source, filter);
+  return readSpan(source, { ...span, filter, ranges, isReplayed: false }, signal);
+}
+
 export async function readEntry(
   source: HistorySource,
   { filter, revision, after, maxChanges }: CallParsed<'history.entry'>,
   signal: AbortSignal,
 ): Promise<HistoryEntry> {
-  const readNet = async (span: RevisionSpan) => {
-    const ranges = await listedRanges(source, filter);
-    return readSpan(source, { ...span, filter, ranges, isReplayed: false }, signal);
-  };
   const changes = await (after === undefined
     ? findChangedKeys(source, filter, revision, signal)
-    : readNet({ after, upTo: revision }));
+    : findNetChanges(source, filter, { after, upTo: revision }, signal));
   const entry = emptyEntry();
   for (const change of changes) addChange(entry, change, maxChanges);
   return { ...entry, revision };

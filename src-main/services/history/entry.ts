@@ -74,7 +74,7 @@ export function requirePrevious(
   after: KeyValue | null,
   revision: number,
 ): void {
-  if (before === null && after?.createRevision !== revision) throw previousUnknown(revision);
+  if (before === null && (after?.createRevision ?? 0) < revision) throw previousUnknown(revision);
 }
 
 export function previousUnknown(revision: number): Error {

@@ -7,6 +7,7 @@ import { pausable } from '../session/pausable.ts';
 import type { ClusterAccess } from '../users/access.ts';
 import { readEntry } from './changed-keys.ts';
 import { readValues } from './entry.ts';
+import { matchChanges } from './matches.ts';
 import { readNetPage } from './net/net-page.ts';
 import { describeOperation, journaledValues } from './operation-history.ts';
 import { findOtherChanges } from './other-keys.ts';
@@ -42,6 +43,7 @@ export function historyHandlers(
         cluster(input).previewed.list(cluster(input), input, signal),
       'history.summaries': (input, { signal }) =>
         readSummaries(cluster(input), input.changes, input.changes.length, signal),
+      'history.matches': (input, { signal }) => matchChanges(cluster(input), input, signal),
       'history.operation': (input, { signal }) =>
         cluster(input).bulk.readJournal(input.id, (journal) =>
           describeOperation(cluster(input), journal, input.filter, signal),
@@ -72,10 +74,11 @@ export function historyHandlers(
         mode: 'latest',
         open: (input, sink) => {
           const target = cluster(input);
-          const { revision, selection = [{ revision }], checkedAt, stays } = input;
+          const { revision, selection = [{ revision }], spans = [], checkedAt, stays } = input;
           const { prefix } = input.filter;
           const oldest = selection.reduce((min, one) => Math.min(min, one.revision), revision);
-          const source = { name: target.name, prefix, revision: oldest - 1 };
+          const before = spans.reduce((min, { after }) => Math.min(min, after), oldest - 1);
+          const source = { name: target.name, prefix, revision: before };
           const revertCount = selection.length > 1 ? selection.length : undefined;
           const work = { prefix, revision: checkedAt, source, reverts: revision, revertCount };
           const changes = revertChanges(target, input, target.previewed, target.access);

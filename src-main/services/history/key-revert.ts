@@ -3,6 +3,7 @@ import type { RevertVerdict } from '#contract/history/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
+import type { Versions } from './versions.ts';
 
 type KeyState = Pick<KeyValue, 'value' | 'lease' | 'createRevision'>;
 
@@ -17,9 +18,7 @@ export interface RevertRules {
   isTerminating(version: KeyValue): boolean;
 }
 
-/** A key before and after one reverted revision. */
-export interface Versions extends Record<'before' | 'after', KeyValue | null> {
-  revision: number;
+interface RevertedChange extends Versions {
   /** The lease of `before` can be attached, or there was none. It is known only if `mayRestoreLease`. */
   hasLiveLease: boolean;
 }
@@ -40,6 +39,8 @@ export class KeyRevert {
   losesLease = false;
   /** The oldest change that is reverted. The key gets its value from before that revision. */
   revision = 0;
+  /** The revision that wrote the value which the key gets, or 0 if it gets none. */
+  valueRevision = 0;
   readonly #present: KeyValue | null;
   readonly #rules: RevertRules;
   /** The key as it would be after the reverts so far. */
@@ -55,7 +56,7 @@ export class KeyRevert {
   }
 
   /** Reverts the next older change. Values are compared instead of revisions, so that the reverts can follow each other. */
-  add({ before, after, revision, hasLiveLease }: Versions): void {
+  add({ before, after, revision, hasLiveLease }: RevertedChange): void {
     const state = this.#state;
     const isReplaced = after !== null && before?.lease !== after.lease;
     const restoresLease = hasLiveLease && isReplaced && state?.lease === after.lease;
@@ -116,6 +117,7 @@ export class KeyRevert {
     };
     this.losesLease = Boolean(before?.lease) && this.#state?.lease === 0n;
     this.revision = revision;
+    this.valueRevision = before?.modRevision ?? 0;
     this.#obstacle = null;
   }
 }

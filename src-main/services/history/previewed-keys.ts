@@ -1,19 +1,19 @@
 import type { Disposable } from '#base/disposable.ts';
 import { summaryOf } from '#common/values/summary.ts';
 import type { CallParsed } from '#contract/calls.ts';
-import type { KeyChange, RevertedKey, RevertVerdict } from '#contract/history/history.ts';
+import type { RevertedKey, RevertVerdict } from '#contract/history/history.ts';
 import { historyMessage } from '#messages/history.ts';
 import { failure } from '../shared/errors.ts';
 import { mapInParallel } from '../shared/parallel.ts';
 import type { HistorySource } from './events.ts';
 import type { LaterDeletions } from './later-deletions.ts';
 import type { UsableLeases } from './usable-leases.ts';
+import type { ChangedKey } from './versions.ts';
 
 /** Frees the keys of a preview, which stay listed after its run. A later run reads the history again. */
 const KEEP_MS = 30 * 60_000;
 const CONCURRENT_SUMMARIES = 20;
 
-export type ChangedKey = Pick<KeyChange, 'key' | 'revision'> & Partial<KeyChange>;
 export type PlannedKey = Omit<RevertedKey, 'summary' | 'ifOverwritten'> & {
   ifOverwritten: RevertVerdict | null;
 };

@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { compareBytes } from '#base/bytes.ts';
+import { displayBytes } from '#common/escapes.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { RevertCheck, RevertVerdict } from '#contract/history/history.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
@@ -12,21 +13,17 @@ import { locate } from '../diff/scan.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { failure } from '../shared/errors.ts';
-import { inParallel } from '../shared/parallel.ts';
 import { encodeRecord } from '../shared/record-format.ts';
 import type { ClusterAccess } from '../users/access.ts';
 import { RoleCheck } from '../users/role-check.ts';
-import { findChangedKeys, findSelectedKeys } from './changed-keys.ts';
-import { isCompacted, previousUnknown, requirePrevious } from './entry.ts';
-import { KeyRevert, mayRestoreLease, type Versions } from './key-revert.ts';
+import { findChangedKeys, findNetChanges, findSelectedKeys } from './changed-keys.ts';
+import { previousUnknown } from './entry.ts';
+import { KeyRevert, mayRestoreLease } from './key-revert.ts';
 import { LaterDeletions, type RevertSource } from './later-deletions.ts';
 import { listedRanges } from './listed-ranges.ts';
-import type { ChangedKey, PlannedKey, PreviewedKeys, RevertPlan } from './previewed-keys.ts';
+import type { PlannedKey, PreviewedKeys, RevertPlan } from './previewed-keys.ts';
 import { UsableLeases } from './usable-leases.ts';
-
-/** Limits the values in memory. */
-const LOOKUP_KEYS = 128;
-const CONCURRENT_REVISIONS = 64;
+import { type ChangedKey, LOOKUP_KEYS, readAt, readVersions, type Versions } from './versions.ts';
 
 type Revert = StreamParsed<'history.revertCheck'> & { checkedAt: number };
 
@@ -70,6 +67,7 @@ export async function* checkRevert(
   const plan = await startPlan(source, revert, role, signal);
   const keys: PlannedKey[] = [];
   const total = new Set(plan.changes.map(({ key }) => nameOf(key))).size;
+  const netSince = netSinceByKey(input, plan);
   const totals = () => ({ ...counts, sample: [...sample], checkedAt, looked: keys.length, total });
   const verdictOf = ({ key, verdict }: KeyRevert): RevertVerdict =>
     (verdict === 'restore' || verdict === 'delete') && !role.keys.canWrite(key)
@@ -86,6 +84,7 @@ export async function* checkRevert(
     if (reverted.isLeased && reverted !== forced) counts.leased += 1;
     if (verdict !== 'restore' && verdict !== 'delete' && verdict !== 'leased') counts[verdict] += 1;
     if (change === null || (verdict === 'unwritable' && input.skipsUnwritable)) continue;
+    requireOutsideRange(reverted, netSince.get(nameOf(key)));
     role.noteWrite(key);
     if (losesLease) counts.permanent += 1;
     if (isUnchecked) counts.unchecked += 1;
@@ -124,6 +123,31 @@ export async function* revertChanges(
   }
 }
 
+/** Returns for each key the earliest `netSince` of its selected revisions, if any of them has one. */
+function netSinceByKey(
+  { selection = [] }: Pick<Revert, 'selection'>,
+  { changes }: RevertPlan,
+): Map<string, number> {
+  const byRevision = new Map(selection.map(({ revision, netSince }) => [revision, netSince]));
+  const byKey = new Map<string, number>();
+  for (const { key, revision, firstRevision } of changes) {
+    const since = firstRevision === undefined ? byRevision.get(revision) : undefined;
+    if (since !== undefined)
+      byKey.set(nameOf(key), Math.min(since, byKey.get(nameOf(key)) ?? since));
+  }
+  return byKey;
+}
+
+function requireOutsideRange(
+  { key, valueRevision }: KeyRevert,
+  netSince: number | undefined,
+): void {
+  if (netSince === undefined || valueRevision < netSince) return;
+  const values = { key: displayBytes(key), revision: valueRevision };
+  const hint = historyMessage('intermediateValueHint');
+  throw failure('FailedPrecondition', historyMessage('intermediateValue', values), hint);
+}
+
 async function startPlan(
   source: RevertSource,
   revert: Revert,
@@ -142,7 +166,7 @@ async function startPlan(
 
 async function findChanges(
   source: RevertSource,
-  { filter, revision, keys, selection }: Revert,
+  { filter, revision, keys, selection, spans = [] }: Revert,
   signal: AbortSignal,
 ): Promise<ChangedKey[]> {
   if (selection === undefined) {
@@ -150,11 +174,20 @@ async function findChanges(
       keys?.map((key) => ({ key, revision })) ?? findChangedKeys(source, filter, revision, signal)
     );
   }
-  const known = selection.flatMap(({ revision, keys, hasAllKeys }) =>
+  const outside = selection.filter(
+    (one) => !spans.some(({ after, upTo }) => after < one.revision && one.revision <= upTo),
+  );
+  const known = outside.flatMap(({ revision, keys, hasAllKeys }) =>
     hasAllKeys ? keys.map((key) => ({ key, revision })) : [],
   );
-  const unknown = selection.filter(({ hasAllKeys }) => !hasAllKeys);
-  return [...known, ...(await findSelectedKeys(source, filter, unknown, signal))];
+  const unknown = outside.filter(({ hasAllKeys }) => !hasAllKeys);
+  const found: ChangedKey[][] = [known, await findSelectedKeys(source, filter, unknown, signal)];
+  for (const span of spans) {
+    const changes = await findNetChanges(source, filter, span, signal);
+    const revisions = { firstRevision: span.after + 1, revision: span.upTo };
+    found.push(changes.map((change) => ({ ...change, ...revisions })));
+  }
+  return found.flat();
 }
 
 /** Yields each key once all its changes have been reverted. */
@@ -185,7 +218,7 @@ async function* revertKeys(
     const restorable = versions.filter((one) => mayRestoreLease(one, revert));
     await leases.read(restorable.map(({ before }) => before?.lease ?? 0n));
     for (const [i, { key, revision }] of some.entries()) {
-      const one = versions[i] as Omit<Versions, 'hasLiveLease'>;
+      const one = versions[i] as Versions;
       if (!current?.[0].key.equals(key)) {
         if (current !== undefined) yield choose(current);
         const [copy, present] = [Buffer.from(key), presents[i] ?? null];
@@ -203,44 +236,4 @@ async function* revertKeys(
     }
   }
   if (current !== undefined) yield choose(current);
-}
-
-/** Returns the versions of each change. The keys of one revision share their requests. */
-async function readVersions(
-  lookup: KeyLookup,
-  changes: readonly ChangedKey[],
-  signal?: AbortSignal,
-): Promise<Omit<Versions, 'hasLiveLease'>[]> {
-  const found = new Map<ChangedKey, Omit<Versions, 'hasLiveLease'>>();
-  const revisions = [...new Set(changes.map(({ revision }) => revision))];
-  await inParallel(revisions, CONCURRENT_REVISIONS, async (revision) => {
-    const some = changes.filter((change) => change.revision === revision);
-    const areDeleted = some.every(({ kind }) => kind === 'deleted');
-    const [befores, afters] = await Promise.all([
-      readAt(lookup, some, revision - 1, revision, signal),
-      areDeleted ? [] : readAt(lookup, some, revision, revision, signal),
-    ]);
-    for (const [i, change] of some.entries()) {
-      const [before, after] = [befores[i] ?? null, afters[i] ?? null];
-      requirePrevious(before, after, revision);
-      // The caller's keys may come from the history of a cluster that has been replaced since.
-      if (after !== null && after.modRevision !== revision) throw previousUnknown(revision);
-      found.set(change, { before, after, revision });
-    }
-  });
-  return changes.flatMap((change) => found.get(change) ?? []);
-}
-
-/** The error of a compaction names the `reverted` revision. */
-function readAt(
-  lookup: KeyLookup,
-  changes: readonly ChangedKey[],
-  at: number,
-  reverted: number,
-  signal?: AbortSignal,
-): Promise<(KeyValue | null)[]> {
-  const keys = changes.map(({ key }) => key);
-  return lookup.find(keys, at, signal ? { signal } : {}).catch((error: unknown) => {
-    throw isCompacted(error) ? previousUnknown(reverted) : error;
-  });
 }

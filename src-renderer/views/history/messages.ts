@@ -166,6 +166,12 @@ const en = {
   neighbour_before: 'Before',
   neighbour_among: 'In between',
   neighbour_after: 'After',
+  hidesEarlier: {
+    one: 'A selected change may follow unlisted writes to its key, so its previous value may be from the middle of an accident. To revert those too, choose “List every change…” first.',
+    other:
+      '{n} selected changes may follow unlisted writes to their keys, so their previous values may be from the middle of an accident. To revert those too, choose “List every change…” first.',
+  },
+  acceptUnlisted: 'Revert only the listed changes',
   mayLackNet:
     'The selection comes from net changes, which can miss short-lived keys and earlier versions of busy keys. To be sure, choose “List every change…” first.',
   othersUnknown:
@@ -386,6 +392,9 @@ const zh: Translation<typeof en> = {
   neighbour_before: '之前',
   neighbour_among: '其间',
   neighbour_after: '之后',
+  hidesEarlier:
+    '所选的 {n} 项变更之前，其键可能还有未列出的写入，因此之前的值可能来自事故的中途。如需一并还原，请先选择“列出全部变更…”。',
+  acceptUnlisted: '仅还原已列出的变更',
   mayLackNet:
     '所选内容来自净变更，可能遗漏短暂存在的键和频繁变更的键的较早版本。如需确认，请先选择“列出全部变更…”。',
   othersUnknown:

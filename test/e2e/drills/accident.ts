@@ -188,6 +188,28 @@ export function generateDrill(seed: number): Drill {
   };
 }
 
+/** Returns a drill whose script writes each of three keys 50 times, which is more often than net changes list. */
+export function rewritingDrill(seed: number): Drill {
+  const drill = generateDrill(seed);
+  const prefix = `/${drill.team}/`;
+  const old = ['a', 'b', 'c'].map((name) => ({ key: prefix + name, value: 'good' }));
+  const rounds = Array.from({ length: 50 }, (_, i) =>
+    old.map(({ key }): Request => [{ key, value: `bad-${i + 1}` }]),
+  );
+  return {
+    ...drill,
+    kind: 'overwriting script',
+    keys: { old, recent: [], new: [] },
+    past: [],
+    accident: rounds.flat(),
+    pause: 1,
+    batchSize: 1,
+    retired: [],
+    future: [],
+    search: { prefix, words: '', onlyDeletions: false, hidden: [] },
+  };
+}
+
 function pausesOf(kind: Drill['kind']): number[] {
   if (kind === 'deleting script in batches') return [8, 30, 100];
   return kind.includes('script') ? [0, 1, 3] : [0, 300];

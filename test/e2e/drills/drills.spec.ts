@@ -11,9 +11,9 @@ import { TestClient } from '../../support/client.ts';
 import { removeDir, startMember, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { trials } from '../../support/trials.ts';
-import { addRemote, expect, goTo, healthy, test } from '../fixtures.ts';
+import { addRemote, expect, goTo, healthy, screenshots, test } from '../fixtures.ts';
 import { openInBrowser, serve } from '../hosts.ts';
-import { generateDrill, KINDS } from './accident.ts';
+import { generateDrill, KINDS, rewritingDrill } from './accident.ts';
 import { judge } from './judge.ts';
 import { recover } from './operator.ts';
 import { readStore, STORES, type Store, stage } from './store.ts';
@@ -34,6 +34,56 @@ async function hideKeys(dataDir: string, clusterId: string, prefixes: string[]):
     value,
   });
   await client.close();
+}
+
+for (const store of [STORES[0], STORES[2]] as Store[]) {
+  test(
+    `keys that were rewritten 50 times get their earlier value in a ${store.name}`,
+    inFull,
+    async ({ page }) => {
+      test.skip(!hasEtcd, 'etcd was not found');
+      test.setTimeout(300_000);
+      const etcd = await startMember('etcd');
+      const client = new TestClient(etcd.clientUrl);
+      try {
+        const drill = rewritingDrill(1);
+        await stage(client, store, [drill]);
+        const expected = await readStore(client);
+        await addRemote(page, etcd.address);
+        const clusterId = /#\/c\/([^/]+)/.exec(page.url())?.[1] ?? '';
+        const params = new URLSearchParams({
+          prefix: drill.search.prefix,
+          search: drill.search.prefix,
+        });
+        await page.evaluate(`location.hash = '#/c/${clusterId}/history?${params}'`);
+        const id = (name: string) => page.getByTestId(name);
+        const previewAll = async () => {
+          await id('history-entry').first().locator('.kind').click();
+          await page.keyboard.press('ControlOrMeta+a');
+          await id('history-revert').click();
+          await expect(id('revert-form')).toHaveAttribute('data-phase', 'checked');
+        };
+        await previewAll();
+        if (store.ballastMib > 0) {
+          await expect(id('revert-unlisted')).toBeVisible();
+          await expect(id('revert-run')).toBeDisabled();
+          await screenshots(page, 'revert-unlisted');
+          await page.keyboard.press('Escape');
+          await id('history-replay').click();
+          await id('replay-confirm').click();
+          await expect(id('history-net')).toBeHidden();
+          await previewAll();
+        }
+        await id('revert-run').click();
+        await id('bulk-outcome').waitFor();
+        for (const { key } of drill.keys.old) expected.set(key, 'good');
+        expect(await readStore(client)).toEqual(expected);
+      } finally {
+        client.close();
+        await etcd.dispose();
+      }
+    },
+  );
 }
 
 for (let batch = 0; batch * SEEDS_PER_STORE < SEEDS; batch++) {

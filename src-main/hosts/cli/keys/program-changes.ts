@@ -7,8 +7,9 @@ import type { RevertFlags } from './changes/revert.ts';
 
 const CHANGES_HELP = `
 A line has the revision, its time if the app was following the cluster, the event, the key and what
-changed. A transaction has one line. With --per-key, each of its keys has a line, without the
-values, so that grep can choose keys for keys revert.
+changed. On a terminal, a transaction has one line. In a pipe, each of its keys has a line, without
+the values, so that grep can choose keys for keys revert. The exit code is 1 if the list may lack
+changes of a named range.
 
 Examples:
   raftdeck keys changes /routes/ --deleted
@@ -17,14 +18,14 @@ Examples:
 const REVERT_HELP = `
 Reverts what keys changes lists for the same revisions and filters, in up to 100000 revisions. Each
 key gets its own previous value, and a key that has changed again is skipped. With -, it reverts
-exactly the keys of the piped lines, so list them with --per-key before grep. --search chooses
-entire revisions, also those that removed the words. Reverting a creation deletes the key, so limit
-a pipe with --rev or --deleted. The command shows its plan, and prompts.
+exactly the keys of the piped lines. --search also chooses the changes that removed the words.
+Reverting a creation deletes the key, so limit a pipe with --rev or --deleted. The command shows its
+plan, and prompts.
 
 Examples:
   raftdeck keys revert 4121 --prefix /users/tenant-7/
   raftdeck keys revert 4121..4282 --prefix /routes/ --deleted
-  raftdeck keys changes --per-key --rev 4121..4282 | grep -v tenant-7/ | raftdeck keys revert -`;
+  raftdeck keys changes --rev 4121..4282 | grep -v tenant-7/ | raftdeck keys revert -`;
 
 type Report = (exitCode: number) => void;
 
@@ -43,7 +44,7 @@ export function addChanges(command: Command, output: Output, report: Report): vo
       'maximum number of revisions (default: one screen on a terminal, otherwise all)',
       integer(1, Number.MAX_SAFE_INTEGER),
     )
-    .option('--per-key', 'print one line for each key of a transaction, for grep and keys revert -')
+    .option('--per-key', 'print one line for each key of a transaction, as in a pipe')
     .option('--skip-forbidden', 'leave out the keys that the user may not read')
     .addHelpText('after', CHANGES_HELP)
     .action(async (prefix: string | undefined, flags: ChangesFlags) => {
@@ -83,7 +84,7 @@ function filtered(command: Command): Command {
     .option('--deleted', 'only deletions')
     .option(
       '--search <text>',
-      'only revisions with all these words in a key, its value or its previous value; may be repeated',
+      'only changes with all these words in the key, its value or its previous value; may be repeated',
       severalNonEmpty,
     )
     .option('--since <duration>', 'only the changes of this period, as in 10m or 1h', durationMs)

@@ -18,29 +18,39 @@ export const MAX_RARE_WRITES = 32;
 const MAX_VERSIONS = 2_000;
 const CONCURRENT_READS = 64;
 
-/** Returns the listed keys whose versions after revision `oldest` are worth reading. Every page chooses the same ones. */
-export async function chooseRareKeys(
+interface RewrittenKeys {
+  /** The keys whose earlier versions are worth reading. */
+  rare: ListedKey[];
+  /** The other keys that may have been written more than once. */
+  busy: ListedKey[];
+}
+
+/** Divides the listed keys that were written repeatedly after revision `oldest`. Every page chooses the same ones. */
+export async function divideRewrittenKeys(
   listing: KeyListing,
   listed: readonly ListedKey[],
   oldest: number,
   filter: ChangeFilter,
-): Promise<ListedKey[]> {
+): Promise<RewrittenKeys> {
   const rewritten = placeKeys(
     listed,
     ({ version, modRevision }) => version > 1 && modRevision > oldest,
   );
-  const candidates = sortByInterest(rewritten, filter).slice(0, MAX_VERSIONS);
+  const shown = sortByInterest(rewritten, filter);
+  const candidates = shown.slice(0, MAX_VERSIONS);
   // A key's version also counts the writes before the listed history.
   const older = candidates.filter(({ createRevision }) => createRevision <= oldest).sort(byName);
   const firstVersions = await listing.reread(older, oldest);
   const uncounted = new Map(firstVersions.map((key) => [key?.name, key?.version]));
+  const keys: RewrittenKeys = { rare: [], busy: shown.slice(MAX_VERSIONS) };
   let versions = 0;
-  return candidates.filter(({ name, version }) => {
-    const writes = version - (uncounted.get(name) ?? 0);
-    if (writes < 2 || writes > MAX_RARE_WRITES) return false;
-    versions += writes - 1;
-    return versions <= MAX_VERSIONS;
-  });
+  for (const key of candidates) {
+    const writes = key.version - (uncounted.get(key.name) ?? 0);
+    if (writes < 2) continue;
+    if (writes <= MAX_RARE_WRITES) versions += writes - 1;
+    keys[writes <= MAX_RARE_WRITES && versions <= MAX_VERSIONS ? 'rare' : 'busy'].push(key);
+  }
+  return keys;
 }
 
 /** Returns the versions of the keys that were written in a span, except for the given ones. */

@@ -19,7 +19,7 @@ import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { EMPTY_REVISION, isCompacted } from '../entry.ts';
 import type { HistorySource } from '../events.ts';
 import { listedRanges, rangeOfFilter } from '../listed-ranges.ts';
-import { chooseRareKeys, readEarlierVersions } from './earlier-versions.ts';
+import { divideRewrittenKeys, readEarlierVersions } from './earlier-versions.ts';
 import { MAX_SEARCHED_CHANGES, type NetRevision, searchRevisions } from './net-search.ts';
 
 /** A page takes many round trips, so it has more entries than a replayed one. */
@@ -75,8 +75,10 @@ async function readPage(
   const listed = await source.lists.list(listing, range, listedAt);
   let revisions = groupWrites(filter.onlyDeletions ? [] : listed, page);
   let after = findPageStart(revisions, changeFilter) ?? oldest;
+  let ofBusyKeys = new Set<number>();
   if (listsEarlier && !filter.onlyDeletions) {
-    const rare = await chooseRareKeys(listing, listed, oldest, changeFilter);
+    const { rare, busy } = await divideRewrittenKeys(listing, listed, oldest, changeFilter);
+    ofBusyKeys = new Set(busy.map(({ modRevision }) => modRevision));
     const earlier = await readEarlierVersions(listing, rare, { after, upTo });
     revisions = groupWrites([...listed, ...earlier], { after, upTo });
     after = findPageStart(revisions, changeFilter) ?? after;
@@ -117,6 +119,7 @@ async function readPage(
   const covered = newestFirst(revisions).filter(({ revision }) => revision > after);
   const maxNamed = wanted.namesAll ? MAX_NAMED_CHANGES : undefined;
   const found = await searchRevisions(source.etcd, covered, changeFilter, signal, maxNamed);
+  for (const entry of found.entries) if (ofBusyKeys.has(entry.revision)) entry.hidesEarlier = true;
   const unsearched = found.unsearched + undecidedKeys.skipped;
   return { ...page, after, entries: found.entries, ...(unsearched > 0 && { unsearched }) };
 }

@@ -24,7 +24,11 @@ test('shows "Reading" until the first transaction is written', async () => {
   }
 });
 
-function previewed(totals: Partial<RevertCheck>, others: Partial<RevertedKey>[] = []) {
+function previewed(
+  totals: Partial<RevertCheck>,
+  others: Partial<RevertedKey>[] = [],
+  hidingCount = 0,
+) {
   const fake = new FakeClient();
   const change = { left: 'default', right: 'tuned', sizesBytes: [7, 5], isSame: false };
   const key = { key: bytesOf('/pg/config'), revision: 5, losesLease: false, summary: change };
@@ -38,7 +42,12 @@ function previewed(totals: Partial<RevertCheck>, others: Partial<RevertedKey>[] 
         ...one,
       })) as never,
   );
-  const target = { revision: 5, filter: filterOf(queryOf({})), verb: 'restore' as const };
+  const target = {
+    revision: 5,
+    filter: filterOf(queryOf({})),
+    verb: 'restore' as const,
+    hidingCount,
+  };
   const props = { client: fake.client, cluster: summary(), target, onclose: () => {} };
   const dialog = renderInApp(RevertDialog, props);
   const preview = fake.lastStream('history.revertCheck');
@@ -79,6 +88,16 @@ test('explains keys that the role may not write in one message, and runs only wi
   expect(dialog.view.querySelector('[data-testid=revert-error]')).toBeNull();
   expect((await dialog.find('revert-run')).matches('[disabled], [aria-disabled=true]')).toBe(true);
   await dialog.find('revert-unwritable');
+});
+
+test('writes nothing until the user accepts that earlier changes are not listed', async () => {
+  const { dialog } = previewed({ total: 1, restores: 1 }, [], 1);
+  const isDisabled = async () =>
+    (await dialog.find('revert-run')).matches('[disabled], [aria-disabled=true]');
+  expect((await dialog.find('revert-unlisted')).textContent).toContain('middle of an accident');
+  expect(await isDisabled()).toBe(true);
+  await dialog.click('revert-accept-unlisted');
+  expect(await isDisabled()).toBe(false);
 });
 
 test('warns if later deletions were not checked, and still offers the revert', async () => {

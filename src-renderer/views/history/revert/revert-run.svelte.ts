@@ -28,6 +28,8 @@ export interface RevisionTarget {
   selection?: SelectedRevision[];
   /** The selection comes from net changes, which may have missed similar ones. */
   isNet?: boolean;
+  /** The number of selected revisions whose keys may have earlier changes that the list lacks. */
+  hidingCount?: number;
   /** Describes the matches that Select all has left out. */
   omission?: string;
   /** The compact revision, if similar changes may have preceded it. */
@@ -40,6 +42,8 @@ export type RevertTarget = RevisionTarget | { operation: KeyOperation; title: st
 export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   includesLeased = $state(false);
   skipsUnwritable = $state(false);
+  /** The user has confirmed that the selection is meant to leave out the unlisted changes of its keys. */
+  acceptsUnlisted = $state(false);
   skipsTerminating: true | undefined;
   protected override readonly writeAction = 'history.revert';
   readonly #target: RevisionTarget;
@@ -95,7 +99,8 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   }
 
   protected get writes(): number {
-    return this.#hasUnwritable ? 0 : keysWritten(this.check);
+    const isUnconfirmed = Boolean(this.#target.hidingCount) && !this.acceptsUnlisted;
+    return this.#hasUnwritable || isUnconfirmed ? 0 : keysWritten(this.check);
   }
 
   protected openCheck({ onItems, onEnd }: Handlers<ChangeCheck & RevertCheck>): void {

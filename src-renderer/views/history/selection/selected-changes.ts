@@ -34,6 +34,7 @@ export function targetOf(
     isNet:
       isSeveral &&
       (rows.some(({ entry }) => entry?.isNet) || start < (model.log?.net?.upTo ?? start)),
+    hidingCount: rows.filter(({ entry, operation }) => entry?.hidesEarlier && !operation).length,
     cutAt: isSeveral && isCutByCompaction(selection, model.compactedAt) ? model.compactedAt : 0,
   };
 }

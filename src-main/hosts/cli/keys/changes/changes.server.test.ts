@@ -13,7 +13,7 @@ import { runInProcess } from '../../testing/in-process.ts';
 import { runningApp } from '../../testing/running-app.ts';
 import { signalForLaterCommands } from '../../testing/signal.ts';
 
-const FORMATS = ['', ' --per-key', ' --json'];
+const FORMATS = ['', ' --json'];
 
 describe.runIf(hasEtcd)('keys changes and keys revert', () => {
   const { servers, dir, keys, remove, putObject } = useStore();
@@ -44,14 +44,14 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
   const revisionsIn = (stdout: string) => (stdout.match(/^\d+/gm) ?? []).map(Number);
   const withoutTimes = (stdout: string) => stdout.replace(/^(\d+) +\S+ +/gm, '$1 ');
 
-  it('lists one line for each key with --per-key, newest first', async () => {
+  it('lists one line for each key in a pipe, newest first', async () => {
     const first = await write({ '/app/config': '{"level":"info","port":80}' });
     await write({ '/app/config': '{"level":"debug","port":80}' });
     await write({ '/app/a': '1', '/app/b': '2', '/other': '3' });
     await write({ '/app/a': null, '/app/b': '4' });
     await write({ '/app/two\nlines\xff': 'x\ny' });
     await write({ '/app/large': 'x'.repeat(100_000) });
-    const { code, stdout, stderr } = await run('changes /app/ --per-key');
+    const { code, stdout, stderr } = await run('changes /app/');
     expect(withoutTimes(stdout).split('\n')).toEqual([
       expect.stringMatching(/^\d+ created {2}\/app\/large {2}\(\d[\d.]* \w+\)$/),
       expect.stringContaining(`${first + 4} created  /app/two\\nlines\\xff  x`),
@@ -94,19 +94,18 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     }
   });
 
-  it('reports where a limit or a line cuts the list', async () => {
+  it('reports where a limit cuts the list', async () => {
     const many = Object.fromEntries(Array.from({ length: 60 }, (_, i) => [`/m/${i}`, 'v']));
     const first = await write(many);
     for (let i = 0; i < 120; i++) await write({ '/m/counter': String(i) });
-    const all = await run('changes /m/ --per-key');
+    const all = await run('changes /m/');
     expect(revisionsIn(all.stdout)).toHaveLength(180);
-    expect(all.stderr).not.toContain('grep');
-    const shared = await run('changes /m/');
-    expect(revisionsIn(shared.stdout)).toHaveLength(121);
-    expect(shared.stderr).toMatch(/grep cannot see all keys of 1 revision.*add --per-key/);
-    const found = await run('changes --search /m/59 --json');
-    expect(JSON.parse(found.stdout).revision).toBe(first);
-    expect(found.stderr).toContain('grep cannot see all keys of 1 revision');
+    expect(all.stderr).not.toContain('Warning');
+    expect((await run('changes /m/ --per-key')).stdout).toBe(all.stdout);
+    const found = JSON.parse((await run('changes --search /m/59 --json')).stdout);
+    expect(found).toMatchObject({ revision: first, keys: [{ key: '/m/59' }] });
+    const many50 = JSON.parse((await run(`changes --search /m/ --rev ${first} --json`)).stdout);
+    expect([many50.counts.created, many50.keys.length]).toEqual([60, 50]);
     const limited = await run('changes /m/ --limit 2');
     expect(revisionsIn(limited.stdout)).toEqual([first + 120, first + 119]);
     expect(limited.stderr).toContain(`Revision ${first + 118} and earlier are not listed`);
@@ -151,7 +150,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     const lines = stdout.split('\n').filter((line) => line.includes('t7'));
     const { code, stderr } = await pipe(lines.join('\n'), 'revert - --prefix /u/ --yes');
     const [note, other] =
-      format !== ' --per-key'
+      format === ' --json'
         ? ['reverted together even if only one matched: 3 keys in 2 revisions', '1']
         : ['Not on any line, and so not reverted: 1 key', '2'];
     expect(stderr).toContain(note);
@@ -187,21 +186,43 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(await stored()).toMatchObject({ '/u/b': '1', '/bill/a': '1' });
   });
 
-  it('keeps one line for a transaction in a pipe, so that head -1 reverts all of it', async () => {
-    await write({ '/head/old': '0' });
-    const revision = await write({ '/head/a': '1', '/head/b': '2', '/head/c': '3' });
-    const { stdout, stderr } = await run(`changes /head/ --rev ${revision - 1}..`);
-    const [newest = '', ...older] = stdout.trimEnd().split('\n');
-    expect(withoutTimes(newest)).toBe(
-      `${revision} created  /head/a /head/b /head/c  (3 keys in /head/)`,
-    );
-    expect(older).toHaveLength(1);
-    expect(stderr).toContain(
-      'so grep keeps or drops them together. To choose keys, add --per-key.',
-    );
-    expect((await run(`changes /head/ --rev ${revision - 1}`)).stderr).not.toContain('Warning');
-    await pipe(newest, 'revert - --yes');
-    expect(await stored()).toEqual({ '/head/old': '0' });
+  describe('with 120 keys of three tenants deleted in one transaction', () => {
+    const tenants = ['tenant-1', 'tenant-2', 'tenant-7'];
+    const keysOf = (tenant: string) =>
+      Object.fromEntries(
+        Array.from({ length: 40 }, (_, i) => [`/t/${tenant}/${i}`, `owner of ${tenant.at(-1)}!`]),
+      );
+    let revision = 0;
+    beforeEach(async () => {
+      await write(Object.assign({}, ...tenants.map(keysOf)));
+      revision = (await remove('/t/')).header?.revision ?? 0;
+    });
+
+    it.each(tenants)('restores only the lines that grep finds for %s', async (tenant) => {
+      const lines = (await run('changes --deleted')).stdout.split('\n');
+      const found = lines.filter((line) => line.includes(`${tenant}/`)).join('\n');
+      expect(await pipe(found, 'revert - --yes')).toMatchObject({ code: 0 });
+      expect(await stored()).toEqual(keysOf(tenant));
+    });
+
+    it.each(['tenant-7', '7!'])('restores only the keys that match --search %s', async (word) => {
+      expect(await run(`revert ${revision} --search ${word} --yes`)).toMatchObject({ code: 0 });
+      expect(await stored()).toEqual(keysOf('tenant-7'));
+    });
+
+    it.each([
+      ['the list', '--search tenant-7', ''],
+      ['the revert', '', ' --search tenant-7'],
+    ])('restores only the matching lines if %s has the search', async (_, listed, reverted) => {
+      const { stdout } = await run(`changes --deleted ${listed}`.trim());
+      expect(await pipe(stdout, `revert - --yes${reverted}`)).toMatchObject({ code: 0 });
+      expect(await stored()).toEqual(keysOf('tenant-7'));
+    });
+
+    it('restores the entire transaction with --limit 1', async () => {
+      await pipe((await run('changes --limit 1')).stdout, 'revert - --yes');
+      expect(Object.keys(await stored())).toHaveLength(120);
+    });
   });
 
   it('rejects --per-key together with --json', async () => {
@@ -407,22 +428,71 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       const net = await run(`changes /n/ --rev ${first}..`);
       expect(revisionsIn(net.stdout)).toEqual([first + 42, first + 41, first + 1]);
       expect(net.stderr).toContain(`up to revision ${first + 42}, these are only net changes`);
-      const preview = await run(`revert ${first}.. --dry-run --json`);
-      expect(JSON.parse(preview.stdout)).toMatchObject({ revisions: 3, netUpTo: first + 42 });
-      expect(preview.stderr).toContain('only net changes');
+      expect(net.code).toBe(1);
 
       const all = await run(`changes /n/ --rev ${first}.. --replay`);
-      expect(revisionsIn(all.stdout)).toHaveLength(43);
+      expect([all.code, revisionsIn(all.stdout).length]).toEqual([0, 43]);
       expect(all.stderr).toMatch(/^Warning: .*memory/);
       expect(all.stderr).not.toContain('net changes');
       await run(`revert ${first}.. --replay --yes`);
       expect(await stored()).toEqual({ '/n/a': 'good', '/n/b': 'good' });
     });
 
-    it('exits with 1 after reverting only the net changes of a range', async () => {
-      const { code, stderr } = await run(`revert ${first}.. --yes`);
-      expect([code, (await stored())['/n/a']]).toEqual([1, 'broken']);
-      expect(stderr).toContain('add --replay');
+    it('reverts a range to the state before it, and changes nothing the second time', async () => {
+      const preview = await run(`revert ${first}.. --dry-run`);
+      expect(preview.stdout).toContain(`Reverting the net changes from ${first} to ${first + 42}`);
+      expect(preview.stderr).not.toContain('Warning');
+      const before = await stored();
+      const revert = `revert ${first}..${first + 42} --yes`;
+      const done = await run(revert);
+      expect([done.code, await stored()]).toEqual([0, { '/n/a': 'good', '/n/b': 'good' }]);
+      expect(await run(revert)).toMatchObject({ code: 0, stdout: '0 keys reverted\n' });
+      await run(`undo ${/keys undo (\w+)/.exec(done.stderr)?.[1]}`);
+      expect(await stored()).toEqual(before);
+    });
+
+    it('skips a key that has changed after the range, and suggests its value from before', async () => {
+      await write({ '/n/b': 'by hand' });
+      const { code, stderr } = await run(`revert ${first}..${first + 42} --yes`);
+      expect([code, await stored()]).toEqual([1, { '/n/a': 'good', '/n/b': 'by hand' }]);
+      await run(/run: .* keys (restore \S+ --rev \d+)/.exec(stderr)?.[1] ?? '');
+      expect(await stored()).toEqual({ '/n/a': 'good', '/n/b': 'good' });
+    });
+
+    it('finds a busy key that hides in transactions which are all listed', async () => {
+      const start = (await write({ '/h/config': 'good' })) + 1;
+      for (let i = 1; i <= 50; i++) await write({ '/h/config': `bad-${i}`, [`/h/log/${i}`]: 'x' });
+      const before = await stored();
+      const listed = await run(`changes /h/ --rev ${start}..`);
+      expect(listed.code).toBe(1);
+      expect(await pipe(listed.stdout, 'revert - --yes')).toMatchObject({ code: 1, stdout: '' });
+      expect(await stored()).toEqual(before);
+      expect((await run(`revert ${start}.. --yes`)).code).toBe(0);
+      const inFolder = Object.entries(await stored()).filter(([key]) => key.startsWith('/h/'));
+      expect(inFolder).toEqual([['/h/config', 'good']]);
+    });
+
+    it.each([
+      ['a busy key', '/n/busy'],
+      ['a key that was written and then deleted', '/n/a'],
+    ])('refuses a pipe or a search that would give %s an intermediate value', async (_, key) => {
+      const before = await stored();
+      const refused = { code: 1, stdout: '', stderr: expect.stringContaining('inside the range') };
+      for (const format of FORMATS) {
+        const { stdout } = await run(`changes --rev ${first}..${format}`);
+        const lines = stdout.split('\n').filter((line) => line.includes(key));
+        expect(await pipe(lines.join('\n'), 'revert - --yes')).toEqual(refused);
+      }
+      expect(await run(`revert ${first}.. --search ${key} --yes`)).toEqual(refused);
+      expect(await stored()).toEqual(before);
+    });
+
+    it('reverts the piped lines of an incomplete list whose values precede the range', async () => {
+      await write({ '/n/b': null });
+      const { stdout } = await run(`changes /n/ --rev ${first + 1}..`);
+      const lines = stdout.split('\n').filter((line) => line.includes('/n/a'));
+      expect((await pipe(lines.join('\n'), 'revert - --yes')).code).toBe(0);
+      expect(await stored()).toEqual({ '/n/a': 'broken', '/n/busy': '39' });
     });
 
     it('restores a deleted key, and reports that later deletions were not checked', async () => {
@@ -467,7 +537,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       const stderr = expect.stringMatching(/can read only the prefix \/app\/.*--skip-forbidden/);
       expect(await asUser(line)).toEqual({ code: 1, stdout: '', stderr });
     }
-    const listed = await asUser('changes --deleted --skip-forbidden --per-key');
+    const listed = await asUser('changes --deleted --skip-forbidden');
     expect(revisionsIn(listed.stdout)).toEqual([revision, revision]);
     expect(listed.stdout.match(/\/\w+\/a/g)?.sort()).toEqual(['/app/a', '/read/a']);
     expect(listed.stderr).toContain('keys that this user may not read are left out');

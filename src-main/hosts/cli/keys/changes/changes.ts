@@ -1,26 +1,19 @@
 /** Implements `raftdeck keys changes`. */
 import { MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
-import {
-  type HistoryEntry,
-  MAX_CHANGES_NAMED,
-  MAX_ENTRY_CHANGES,
-  MAX_SUMMARIES,
-} from '#contract/history/history.ts';
+import { MAX_SUMMARIES } from '#contract/history/history.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import { columnsOf } from '../../output/terminal.ts';
 import { type ClusterFlags, type Target, withCluster } from '../../target/cluster.ts';
 import { withAllKeys } from './all-keys.ts';
+import { countChanges, entryJson, formatTime, keyLines, terminalLine } from './lines.ts';
 import {
-  countChanges,
-  entryJson,
-  formatTime,
-  keyLines,
-  namesAllKeys,
-  pipeLine,
-  terminalLine,
-} from './lines.ts';
-import { ChangeListing, countRevisions, describeOmissions } from './listing.ts';
-import { type ChangeQuery, type FilterFlags, queryOf } from './query.ts';
+  ChangeListing,
+  countRevisions,
+  describeOmissions,
+  type ListedEntry,
+  mayLackChanges,
+} from './listing.ts';
+import { type FilterFlags, hasNamedRange, queryOf } from './query.ts';
 import { parseRevisions, spanOf } from './revisions.ts';
 
 const MAX_TERMINAL_LINES = 50;
@@ -37,10 +30,6 @@ export interface ChangesFlags extends Omit<ClusterFlags, 'rev'>, FilterFlags {
 interface Printed {
   /** The number of revisions. */
   lines: number;
-  /** The lines that cannot name all keys of their revision. */
-  shortened: number;
-  /** The revisions that changed several keys. */
-  transactions: number;
   /** Set if the listing stopped early. The revisions up to `upTo` were not printed. */
   cut?: { upTo: number; reason: 'limit' | 'closed' };
 }
@@ -53,12 +42,12 @@ export function listChanges(
   if (flags.perKey && flags.json) {
     throw new UsageError('--per-key has no JSON form', 'omit either --per-key or --json');
   }
-  const namesAll = flags.perKey === true;
+  // In a pipe, grep must be able to choose keys.
+  const namesAll = !flags.json && (flags.perKey === true || !process.stdout.isTTY);
   const query = { ...queryOf(prefix, rev?.map(parseRevisions) ?? null, flags), namesAll };
   return withCluster(flags, output, async (target) => {
     const listing = await ChangeListing.open(target, query, output);
-    const printed = await print(target, listing, query, flags, output);
-    if (!process.stdout.isTTY) output.err(describeSharedLines(printed, flags));
+    const printed = await print(target, listing, flags, output);
     output.err(
       describeOmissions(listing.omissions) +
         listing.describePeriod() +
@@ -67,6 +56,7 @@ export function listChanges(
     if (printed.lines === 0 && prefix !== undefined && spanOf(prefix) !== null) {
       output.err(`${prefix} was taken as a prefix. To select revisions, write --rev ${prefix}.\n`);
     }
+    if (hasNamedRange(query) && mayLackChanges(listing.omissions)) return EXIT_FAILURE;
     // Every history ends at a compaction, which is a failure only if the user has asked for a certain start.
     const hasStart = flags.since !== undefined || query.spans?.every(({ after }) => after > 0);
     return hasStart && listing.compactedAt !== null && !printed.cut ? EXIT_FAILURE : EXIT_OK;
@@ -76,26 +66,25 @@ export function listChanges(
 async function print(
   target: Target,
   listing: ChangeListing,
-  { filter, namesAll }: ChangeQuery,
   flags: ChangesFlags,
   output: Output,
 ): Promise<Printed> {
+  const { namesAll, words } = listing.query;
   const isTerminal = process.stdout.isTTY === true;
   const limit = flags.limit ?? (isTerminal ? linesThatFit() : Number.POSITIVE_INFINITY);
   const layout = { ...flags, revisionChars: String(listing.newest).length, timeChars: 0 };
-  const format = (entry: HistoryEntry): string => {
+  const format = (entry: ListedEntry): string => {
     if (flags.json) return entryJson(entry);
     if (namesAll) return keyLines(entry, layout);
-    return isTerminal
-      ? terminalLine(entry, layout, columnsOf(process.stdout))
-      : pipeLine(entry, layout);
+    return terminalLine(entry, layout, columnsOf(process.stdout));
   };
-  const printed: Printed = { lines: 0, shortened: 0, transactions: 0 };
+  const printed: Printed = { lines: 0 };
   for await (const page of listing.pages(limit)) {
     const listed = page.entries.slice(0, limit - printed.lines);
-    const entries = namesAll
-      ? await withAllKeys(target, filter, listed, (entry) => countChanges(entry) > 1)
-      : listed;
+    const entries =
+      namesAll || words.length > 0
+        ? await withAllKeys(target, listing, listed, (entry) => countChanges(entry) > 1)
+        : listed;
     for (const { atMs } of entries) {
       layout.timeChars = Math.max(layout.timeChars, formatTime(atMs).length);
     }
@@ -105,11 +94,9 @@ async function print(
         return { ...printed, cut: { upTo: some[0]?.revision ?? 0, reason: 'closed' } };
       }
       printed.lines += some.length;
-      printed.shortened += some.filter((one) => !namesAllKeys(one)).length;
-      printed.transactions += some.filter((one) => countChanges(one) > 1).length;
     }
     if (printed.lines < limit) continue;
-    const upTo = page.entries[entries.length]?.revision ?? page.after;
+    const upTo = page.entries[listed.length]?.revision ?? page.after;
     const start = listing.compactedAt ?? listing.spans[0]?.after ?? 0;
     return upTo > start ? { ...printed, cut: { upTo, reason: 'limit' } } : printed;
   }
@@ -125,8 +112,8 @@ function linesThatFit(): number {
 /** Describes the revisions that changed one key. A large value would get only its size, so it is not downloaded. */
 async function withSummaries(
   { client, clusterId }: Target,
-  entries: readonly HistoryEntry[],
-): Promise<HistoryEntry[]> {
+  entries: readonly ListedEntry[],
+): Promise<ListedEntry[]> {
   const single = entries.filter((entry) => countChanges(entry) === 1);
   const small = single.filter(({ valueBytes = 0 }) => valueBytes <= MAX_SUMMARY_VALUE_BYTES);
   const changes = small.flatMap((entry) =>
@@ -140,20 +127,6 @@ async function withSummaries(
     const sizesBytes = [entry.valueBytes ?? 0];
     return { ...entry, summary: { ...NO_SUMMARY, sizesBytes, isSame: false } };
   });
-}
-
-/** Warns that a filter such as grep cannot choose among the keys of one line. */
-function describeSharedLines({ shortened, transactions }: Printed, flags: ChangesFlags): string {
-  if (flags.perKey) {
-    if (shortened === 0) return '';
-    return `Warning: grep cannot see the keys of ${countRevisions(shortened)} with more than ${MAX_ENTRY_CHANGES} keys. Such a line stands for all of them, so choose among them with a longer prefix.\n`;
-  }
-  const advice = `To choose keys, ${flags.json ? 'replace --json with' : 'add'} --per-key.\n`;
-  if (shortened > 0) {
-    return `Warning: grep cannot see all keys of ${countRevisions(shortened)}, because a line names at most ${MAX_CHANGES_NAMED}, and stands for its entire revision. ${advice}`;
-  }
-  if (transactions === 0 || flags.json) return '';
-  return `Warning: ${countRevisions(transactions)} changed several keys, which share a line, so grep keeps or drops them together. ${advice}`;
 }
 
 function describeReach({ spans, compactedAt }: ChangeListing, { lines, cut }: Printed): string {

@@ -21,7 +21,7 @@ function deletion(names: string[], maxNamed = Number.POSITIVE_INFINITY): History
 /** Returns the keys that the lines choose from a revision, or null for all of them. */
 function chosen(text: string, entry: HistoryEntry, rules: Partial<LineRules> = {}) {
   const lines = parseLines(text).lines.get(42) ?? [];
-  const all = { filter: ALL, isRestricted: false, again: '', ...rules };
+  const all = { filter: ALL, isNarrowed: false, again: '', ...rules };
   const { changes } = chooseKeys(entry, lines, all);
   return changes?.map(({ key }) => Buffer.from(key).toString('latin1')) ?? null;
 }

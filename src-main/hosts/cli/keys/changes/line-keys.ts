@@ -18,8 +18,8 @@ const MAX_QUOTED_CHARS = 80;
 
 export interface LineRules extends EscapeOptions {
   filter: HistoryFilter;
-  /** The user may not read every key, so a line can name one that the entry lacks. */
-  isRestricted: boolean;
+  /** A search or the user's role leaves out keys, so a line can name one that the entry lacks. */
+  isNarrowed: boolean;
   /** The flags that select the cluster in another command. */
   again: string;
 }
@@ -124,8 +124,8 @@ function chooseEntire(
 
 /** Returns whether the filters certainly let all keys of a line pass. */
 function isWithinFilter({ event, text, several }: PipedLine, rules: LineRules): boolean {
-  const { filter, isRestricted } = rules;
-  if (isRestricted || (filter.onlyDeletions && event !== 'deleted')) return false;
+  const { filter, isNarrowed } = rules;
+  if (isNarrowed || (filter.onlyDeletions && event !== 'deleted')) return false;
   return printedForms(filter.prefix).some((prefix) => (several?.folder ?? text).startsWith(prefix));
 }
 

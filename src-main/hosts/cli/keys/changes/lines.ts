@@ -13,6 +13,7 @@ import { widthOf } from '../../output/table.ts';
 import { cutLine } from '../../output/terminal.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
+import type { ListedEntry } from './listing.ts';
 
 const KINDS: readonly ChangeKind[] = ['created', 'changed', 'deleted'];
 const MAX_TERMINAL_KEYS = 3;
@@ -43,22 +44,19 @@ export function terminalLine(entry: HistoryEntry, layout: LineLayout, columns: n
   return `${cutLine(line, columns)}\n`;
 }
 
-/** Returns one line for the revision. Scripts count on that, as in `head -1`, so `keyLines` needs a flag. */
-export function pipeLine(entry: HistoryEntry, layout: LineLayout): string {
-  return `${revisionLine(entry, layout, MAX_CHANGES_NAMED)}\n`;
-}
-
 /**
  * Returns one line for each key, so that grep chooses keys. Something always follows the key, which shows where it ends.
- * If the entry lacks keys, its line names none, because a match of one would choose all.
+ * If the entry lacks keys, its line names none, because a match of one would choose all. Each line carries `netSince`,
+ * because grep would drop a line of its own, and `keys revert` sees neither the warnings nor the exit code.
  */
-export function keyLines(entry: HistoryEntry, layout: LineLayout): string {
+export function keyLines(entry: ListedEntry, layout: LineLayout): string {
   const total = countChanges(entry);
-  if (total === 1 || !namesAllKeys(entry)) return `${revisionLine(entry, layout, 0)}\n`;
+  const end = entry.netSince === undefined ? '\n' : `  (net change since ${entry.netSince})\n`;
+  if (total === 1 || !namesAllKeys(entry)) return revisionLine(entry, layout, 0) + end;
   const start = startOf(entry, layout);
   const lines = entry.changes.map(
     ({ key, kind }, i) =>
-      `${start}  ${kind}  ${formatBytes(key, layout)}  (${i + 1} of ${total})\n`,
+      `${start}  ${kind}  ${formatBytes(key, layout)}  (${i + 1} of ${total})${end}`,
   );
   return lines.join('');
 }
@@ -74,17 +72,20 @@ function startOf({ revision, atMs }: HistoryEntry, layout: LineLayout): string {
   return `${String(revision).padEnd(layout.revisionChars)}  ${time}`;
 }
 
-export function entryJson(entry: HistoryEntry): string {
-  const { revision, atMs, counts, changes, summary, isNet } = entry;
+export function entryJson(entry: ListedEntry): string {
+  const { revision, atMs, counts, changes, summary, isNet, netSince } = entry;
   const event = eventOf(entry);
   return jsonLine({
     revision,
     time: atMs === null ? null : formatTime(atMs),
     event,
     counts,
-    keys: changes.map(({ key, kind }) => ({ ...asText('key', key), event: kind })),
+    keys: changes
+      .slice(0, MAX_CHANGES_NAMED)
+      .map(({ key, kind }) => ({ ...asText('key', key), event: kind })),
     summary: summary && summaryText(summary),
     isNet,
+    netSince,
   });
 }
 

@@ -15,7 +15,13 @@ import type { Output } from '../../output/output.ts';
 import type { Target } from '../../target/cluster.ts';
 import { ExplainedDenial, explainDenial } from '../denial-hint.ts';
 import { isExpensive } from '../expensive-replay.ts';
-import { type ChangeQuery, findPeriodStart, type PeriodStart } from './query.ts';
+import {
+  type ChangeQuery,
+  findPeriodStart,
+  hasNamedRange,
+  type PeriodStart,
+  searchOf,
+} from './query.ts';
 
 /** Revision 1 is the empty store, and has no change. */
 const EMPTY_REVISION = 1;
@@ -25,9 +31,14 @@ const MAX_GAP = 1_000;
 const MAX_REREAD = 32;
 const CONCURRENT_REREADS = 8;
 
+export interface ListedEntry extends HistoryEntry {
+  /** The first revision of the named range, if the list may lack earlier changes of these keys in that range. */
+  netSince?: number | undefined;
+}
+
 export interface ListedPage extends RevisionSpan {
   /** Newest first. */
-  entries: HistoryEntry[];
+  entries: ListedEntry[];
 }
 
 /** The reasons why a listing may lack changes, as --json prints them. */
@@ -45,7 +56,7 @@ export interface Omissions {
 export class ChangeListing {
   readonly omissions: Omissions = {};
   readonly #target: Target;
-  readonly #query: ChangeQuery;
+  readonly query: ChangeQuery;
   readonly #output: Output;
   /** The selected revisions, oldest first and without overlaps. */
   readonly spans: readonly RevisionSpan[];
@@ -63,7 +74,7 @@ export class ChangeListing {
     spans: readonly RevisionSpan[],
   ) {
     this.#target = target;
-    this.#query = query;
+    this.query = query;
     this.#output = output;
     this.#bounds = bounds;
     this.spans = spans;
@@ -109,13 +120,17 @@ export class ChangeListing {
     return `Warning: ${which} may be up to ${seconds} s older than --since, because etcd records no times. The revisions from ${newest + 1} on are within the period.\n`;
   }
 
+  addUnsearched(revisions: number): void {
+    if (revisions > 0) this.omissions.unsearched = (this.omissions.unsearched ?? 0) + revisions;
+  }
+
   /** Yields the pages newest first. `limit` only makes them smaller. */
   async *pages(limit = MAX_PAGE_ENTRIES): AsyncGenerator<ListedPage> {
     const pageLimit = Math.min(limit, MAX_PAGE_ENTRIES);
     try {
       for (const group of joinClose(this.spans).reverse()) yield* this.#readGroup(group, pageLimit);
     } catch (error) {
-      await rethrow(error, this.#target, this.#query);
+      await rethrow(error, this.#target, this.query);
     }
   }
 
@@ -129,8 +144,9 @@ export class ChangeListing {
       const page = replayed ?? (await this.#readNet({ after, upTo }, listedAt));
       const missed = replayed === null ? await this.#readMissed(page) : [];
       const pages = [page, ...missed];
-      const entries = pages.flatMap((one) => one.entries).filter((one) => this.#isSelected(one));
+      const entries = pages.flatMap((one) => one.entries).filter((one) => this.#spanOf(one));
       entries.sort((a, b) => b.revision - a.revision);
+      if (replayed === null) this.#markGaps(entries, page);
       for (const { revision } of entries) {
         if (revision <= (this.#period?.upTo ?? 0)) this.#maybeOlder.push(revision);
       }
@@ -139,7 +155,7 @@ export class ChangeListing {
         pages.reduce((sum, one) => sum + (one.unsearched ?? 0), 0),
         this.#countSelected(page) - entries.length,
       );
-      if (unsearched > 0) this.omissions.unsearched = (this.omissions.unsearched ?? 0) + unsearched;
+      this.addUnsearched(unsearched);
       yield { after: page.after, upTo, entries };
       upTo = page.after;
     }
@@ -154,7 +170,7 @@ export class ChangeListing {
       return this.#note(await this.#target.client.call('history.page', input));
     } catch (error) {
       if (!isExpensive(error) || this.#hasAgreedToReplay) throw error;
-      if (!this.#query.replaysAll) return null;
+      if (!this.query.replaysAll) return null;
       this.#output.err(`Warning: ${error.message}.\n`);
       this.#hasAgreedToReplay = true;
       return this.#replay(span, limit);
@@ -175,13 +191,32 @@ export class ChangeListing {
       // The net changes of a single revision are all of its changes.
       if (after >= upTo || page.upTo - page.after === 1) continue;
       const unlisted = findUnlisted({ after, upTo }, listed);
-      if (unlisted.length <= (this.#query.spans === null ? 0 : MAX_REREAD)) {
+      if (unlisted.length <= (this.query.spans === null ? 0 : MAX_REREAD)) {
         missing.push(...unlisted);
-      } else this.omissions.netUpTo = Math.max(this.omissions.netUpTo ?? 0, upTo);
+      } else this.#noteNet(upTo);
     }
     return mapInParallel(missing, CONCURRENT_REREADS, (revision) =>
       this.#readNet({ after: revision - 1, upTo: revision }),
     );
+  }
+
+  /** Net changes lack the earlier writes of a busy key, and all writes of a key that was deleted afterwards. */
+  #markGaps(entries: readonly ListedEntry[], page: RevisionSpan): void {
+    if (!hasNamedRange(this.query) || this.query.filter.onlyDeletions) return;
+    const oldestWrite = entries.findLast(({ counts }) => counts.created + counts.changed > 0);
+    for (const entry of entries) {
+      const { revision, hidesEarlier, counts } = entry;
+      const { after, upTo } = this.#spanOf(entry) as RevisionSpan;
+      if (revision === after + 1 || !(hidesEarlier || counts.deleted > 0)) continue;
+      entry.netSince = after + 1;
+      // A listed revision may have written the key too, so finding every revision does not prove the list complete.
+      const mayBeHidden = hidesEarlier || revision > (oldestWrite?.revision ?? revision);
+      if (mayBeHidden) this.#noteNet(Math.min(upTo, page.upTo));
+    }
+  }
+
+  #noteNet(upTo: number): void {
+    this.omissions.netUpTo = Math.max(this.omissions.netUpTo ?? 0, upTo);
   }
 
   #note(page: HistoryPage): HistoryPage {
@@ -204,16 +239,18 @@ export class ChangeListing {
     return this.spans.reduce((sum, span) => sum + overlap(span), 0);
   }
 
-  #isSelected({ revision }: HistoryEntry): boolean {
+  /** Returns the selected span that contains an entry, if any. */
+  #spanOf({ revision }: HistoryEntry): RevisionSpan | undefined {
     const { spans } = this;
     const index = firstIndex(0, spans.length, (i) => (spans[i] as RevisionSpan).upTo >= revision);
-    return (spans[index]?.after ?? revision) < revision;
+    return (spans[index]?.after ?? revision) < revision ? spans[index] : undefined;
   }
 
   get #input() {
-    const { filter, words, namesAll } = this.#query;
+    const { filter, words } = this.query;
     const { compactedAt } = this.#bounds;
-    const search = { words, decodesKeys: true };
+    const namesAll = this.query.namesAll || words.length > 0;
+    const search = searchOf(this.query);
     return { clusterId: this.#target.clusterId, filter, search, compactedAt, namesAll };
   }
 }
@@ -231,7 +268,7 @@ export function describeOmissions(omissions: Omissions): string {
     netUpTo &&
       `Warning: up to revision ${netUpTo}, these are only net changes. Earlier versions of busy or deleted keys, and short-lived keys, may be missing. To read every change, add --replay.\n`,
     unsearched &&
-      `Warning: the values of ${countRevisions(unsearched)} were not searched, because they are masked, encrypted or too many. Use a longer prefix or fewer revisions, or choose the lines of keys changes --per-key with grep.\n`,
+      `Warning: the values of ${countRevisions(unsearched)} were not searched, because they are masked, encrypted or too many. Use a longer prefix or fewer revisions, or choose the lines of keys changes with grep.\n`,
     isUnconfirmed &&
       'Warning: changes may be missing, because the server did not confirm the end of its history. Connect to a member instead of a proxy.\n',
   ]

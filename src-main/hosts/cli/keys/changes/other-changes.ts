@@ -7,7 +7,7 @@ import type { Selection } from './selection.ts';
 
 export async function describeOtherChanges(
   { client, clusterId }: Target,
-  { filter, revisions: selection, omissions, unpiped }: Selection,
+  { filter, revisions: selection, spans, omissions, unpiped }: Selection,
   escaping: EscapeOptions,
   isPiped: boolean,
 ): Promise<string> {
@@ -17,7 +17,11 @@ export async function describeOtherChanges(
     .call('history.otherKeys', { ...input, findsNeighbours: true })
     .catch((): OtherKeys => ({ count: 0, isComplete: false }));
   const { count, isComplete, copies, neighbours = [] } = others;
-  const lines = neighbours.map((one) => describeNeighbour(one, escaping));
+  const isReverted = ({ change: { revision } }: Neighbour) =>
+    spans.some(({ after, upTo }) => after < revision && revision <= upTo);
+  const lines = neighbours
+    .filter((one) => !isReverted(one))
+    .map((one) => describeNeighbour(one, escaping));
   if (isPiped) {
     const keys = `${isComplete ? '' : 'at least '}${countKeys(count + unpiped)}`;
     if (count + unpiped > 0)

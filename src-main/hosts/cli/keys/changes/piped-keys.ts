@@ -1,18 +1,21 @@
-/** Narrows the revisions of a selection to the keys of their piped lines. */
+/** Narrows the revisions of a selection to the keys of their piped lines, and to those that match the search. */
+
 import { equalBytes } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
 import { sharedPrefix } from '#common/keys/folders.ts';
+import type { ContractErrorCode } from '#contract/errors.ts';
 import {
   type HistoryEntry,
-  type HistoryFilter,
   type KeyChange,
   MAX_CHANGES_NAMED,
+  MAX_ENTRY_CHANGES,
 } from '#contract/history/history.ts';
 import type { Target } from '../../target/cluster.ts';
 import type { EscapeOptions } from '../escaping.ts';
 import { withAllKeys } from './all-keys.ts';
 import { chooseKeys, type LineRules } from './line-keys.ts';
-import { countChanges } from './lines.ts';
-import type { Omissions } from './listing.ts';
+import { countChanges, namesAllKeys } from './lines.ts';
+import type { ChangeListing } from './listing.ts';
 import type { PipedLine } from './piped-lines.ts';
 import type { NamedRevisions } from './revisions.ts';
 
@@ -41,25 +44,36 @@ export function prefixOfLines({ spans, lines }: NamedRevisions): Uint8Array {
   return starts.reduce((a, b) => sharedPrefix(a, b));
 }
 
-/** Throws like `chooseKeys`. */
-export async function choosePiped(
+/** Throws like `chooseKeys`, and TooLarge if the search cannot choose among the keys of a revision. */
+export async function chooseParts(
   target: Target,
   entries: readonly HistoryEntry[],
   { lines, overwrites, ...escaping }: NamedKeys,
-  { filter, omissions }: { filter: HistoryFilter; omissions: Omissions },
+  listing: ChangeListing,
 ): Promise<PipedKeys> {
+  const { filter, words } = listing.query;
   const rules = {
     ...escaping,
     filter,
-    isRestricted: !!omissions.isRestricted,
+    isNarrowed: listing.omissions.isRestricted === true || words.length > 0,
     again: target.again,
   };
   const result: PipedKeys = { parts: new Map(), unpiped: 0, filteredLines: 0 };
   const net = new Set(entries.flatMap(({ isNet, revision }) => (isNet ? revision : [])));
   // Which keys the net changes show depends on the span, so the lines may name keys that this listing lacks.
   const linesOf = ({ revision }: HistoryEntry) => lines.get(revision) ?? [];
-  const needsExact = (entry: HistoryEntry) => !isCoveredBy(entry, linesOf(entry), rules);
-  for (const entry of await withAllKeys(target, filter, entries, () => true, needsExact)) {
+  const isPiped = ({ revision }: HistoryEntry) => lines.has(revision);
+  const needsExact = (entry: HistoryEntry) =>
+    isPiped(entry) && !isCoveredBy(entry, linesOf(entry), rules);
+  const narrowed = words.length > 0 ? entries : entries.filter(isPiped);
+  // A revision that has no matching key after all is missing from the completed entries.
+  if (words.length > 0) for (const { revision } of entries) result.parts.set(revision, []);
+  for (const entry of await withAllKeys(target, listing, narrowed, isPiped, needsExact)) {
+    if (words.length > 0) requireSearchable(entry);
+    if (!isPiped(entry)) {
+      result.parts.set(entry.revision, entry.changes);
+      continue;
+    }
     const { changes, filteredLines } = chooseKeys(entry, linesOf(entry), rules);
     result.filteredLines += filteredLines;
     if (changes === null) continue;
@@ -70,10 +84,20 @@ export async function choosePiped(
     const unpiped = countChanges(entry) - part.length;
     result.unpiped += unpiped;
     // The app reads a large revision itself, because the keys of many such revisions do not fit into one request.
-    const isEntire = unpiped === 0 && !entry.isNet && part.length > MAX_CHANGES_NAMED;
+    const isEntire =
+      unpiped === 0 && !entry.isNet && words.length === 0 && part.length > MAX_CHANGES_NAMED;
     if (!isEntire) result.parts.set(entry.revision, part);
   }
   return result;
+}
+
+function requireSearchable(entry: HistoryEntry): void {
+  if (namesAllKeys(entry)) return;
+  throw new CodedError<ContractErrorCode>(
+    'TooLarge',
+    `--search cannot choose among the keys of revision ${entry.revision}, which has more than ${MAX_ENTRY_CHANGES}; nothing was changed`,
+    { hint: 'narrow them with --prefix' },
+  );
 }
 
 /** Returns whether the known keys of an entry are enough to match its lines. */

@@ -5,7 +5,7 @@
  * Result: revision 42, the event `deleted`, and the text `/a  b  (2 of 75)`.
  * Reason: a key can contain spaces, so only the real keys of the revision can show where its name ends.
  *
- * Without --per-key, or if they are too many, a line stands for several keys.
+ * A line stands for several keys if it is JSON, was copied from a terminal, or has too many to name.
  */
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
@@ -19,6 +19,7 @@ const TEXT_LINE =
   /^\s*(\d+) +(?:-|\d{4}-[\d-]+T[\d:]+Z) +(created|changed|deleted|mixed {0,2}) {1,2}(.*?)\r?$/s;
 const SEVERAL_KEYS = /^(.*) {2}\((at least )?(\d+) keys(?: in (.+?))?(?:: \d+ [\w ,]+)?\)$/;
 const ONE_OF_SEVERAL = / {2}\(\d+ of \d+\)$/;
+const NET_SINCE = / {2}\(net change since (\d{1,15})\)\s*$/;
 const MORE_KEYS = / and \d+ more$/;
 const JSON_LINE = z.object({
   revision: z.number(),
@@ -26,6 +27,7 @@ const JSON_LINE = z.object({
   counts: z.record(z.string(), z.number()).optional(),
   keys: z.array(z.object({ key: z.string(), keyBase64: z.string() }).partial()).optional(),
   isNet: z.boolean().optional(),
+  netSince: z.number().optional(),
 });
 
 export interface PipedLine {
@@ -33,6 +35,8 @@ export interface PipedLine {
   /** The key and what follows it. It is empty for JSON. */
   text: string;
   several?: SeveralKeys;
+  /** See `ListedEntry`. */
+  netSince?: number | undefined;
 }
 
 export interface SeveralKeys {
@@ -50,10 +54,12 @@ export interface SeveralKeys {
 export function readLine(line: string): { digits: string; shown: PipedLine | null } | null {
   if (line.trimStart().startsWith('{')) return readJson(line);
   // grep can colour its matches.
-  const [, digits, event = '', text = ''] = TEXT_LINE.exec(stripVTControlCharacters(line)) ?? [];
+  const [plain = '', since] = stripVTControlCharacters(line).split(NET_SINCE);
+  const [, digits, event = '', text = ''] = TEXT_LINE.exec(plain) ?? [];
   if (digits === undefined) return null;
   const several = readSeveral(text.trim());
-  return { digits, shown: { event: event.trim(), text, ...(several && { several }) } };
+  const netSince = since === undefined ? undefined : Number(since);
+  return { digits, shown: { event: event.trim(), text, ...(several && { several }), netSince } };
 }
 
 /** A line may have been printed with or without --escapes. */
@@ -87,7 +93,7 @@ function readJson(line: string): ReturnType<typeof readLine> {
   } catch {
     return null;
   }
-  const { revision, event = 'mixed', counts, keys, isNet = false } = parsed;
+  const { revision, event = 'mixed', counts, keys, isNet = false, netSince } = parsed;
   if (keys === undefined) return { digits: String(revision), shown: null };
   const total = Object.values(counts ?? [keys.length]).reduce((sum, one) => sum + one, 0);
   const named = keys.map(({ key, keyBase64 = '' }) =>
@@ -103,5 +109,5 @@ function readJson(line: string): ReturnType<typeof readLine> {
     // Like its text, a net change of several keys stands for their folder.
     several.counts = (key) => startsWith(key, folder);
   } else if (named.length > 0) several.folder = formatBytes(folder, {});
-  return { digits: String(revision), shown: { event, text: '', several } };
+  return { digits: String(revision), shown: { event, text: '', several, netSince } };
 }

@@ -25,7 +25,7 @@ export interface ChangeQuery {
   periodMs: number | undefined;
   /** Replays the history even if that is expensive. */
   replaysAll: boolean;
-  /** The entries name all keys of a transaction, as far as the pages can hold them. */
+  /** The entries name all keys of a transaction, as far as the pages can hold them. A search implies that. */
   namesAll?: boolean;
 }
 
@@ -49,6 +49,14 @@ export function queryOf(
     periodMs: flags.since,
     replaysAll: flags.replay === true,
   };
+}
+
+export function searchOf({ words }: ChangeQuery): { words: string[]; decodesKeys: boolean } {
+  return { words, decodesKeys: true };
+}
+
+export function hasNamedRange({ spans, periodMs }: ChangeQuery): boolean {
+  return spans !== null || periodMs !== undefined;
 }
 
 /** The revisions between the two samples around the start of a period may be older than the period. */

@@ -42,7 +42,7 @@ export interface Preview {
   check: RevertCheck;
   /** The first keys of the check. Those that have changed again come first. */
   keys: RevertedKey[];
-  /** Words or grep chose entire revisions, so the user may expect only the matching keys to be reverted. */
+  /** Piped lines stand for entire revisions, so the user may expect only the matching keys to be reverted. */
   isChosenByText: boolean;
   /** Further lines for standard error. */
   notices: string;
@@ -76,13 +76,18 @@ export function countSkipped(check: RevertCheck, { includeLeased }: ReportFlags)
 
 export function headingOf({ check, selection }: Preview): string {
   const { restores, deletes, checkedAt } = check;
-  const [newest, oldest] = [selection.revisions[0], selection.revisions.at(-1)];
-  const subject =
-    newest === oldest
-      ? `revision ${newest.revision}`
-      : `${countRevisions(selection.revisions.length)} from ${oldest?.revision} to ${newest.revision}`;
   const effect = outcomeText(restores + deletes, 'restored', deletes, 'would be ');
-  return `Reverting ${subject}: ${effect}, as of revision ${checkedAt}\n`;
+  return `Reverting ${describeRevisions(selection)}: ${effect}, as of revision ${checkedAt}\n`;
+}
+
+function describeRevisions({ revisions, spans }: Selection): string {
+  const [newest, oldest] = [revisions[0].revision, revisions.at(-1)?.revision ?? 0];
+  const [first, last] = [spans[0], spans.at(-1)];
+  if (first !== undefined && last !== undefined) {
+    return `the net changes from ${Math.min(oldest, first.after + 1)} to ${Math.max(newest, last.upTo)}`;
+  }
+  if (newest === oldest) return `revision ${newest}`;
+  return `${countRevisions(revisions.length)} from ${oldest} to ${newest}`;
 }
 
 /** Lists the first of `total` keys. */
@@ -231,7 +236,7 @@ function describeEntireRevisions({ selection, check, isChosenByText }: Preview):
   const hasSeveral =
     check.total > revisions.length || revisions.some(({ keys }) => keys.length > 1);
   if (!isChosenByText || !hasSeveral) return '';
-  return `Some revisions changed several keys, which are reverted together even if only one matched: ${countKeys(check.total)} in ${countRevisions(revisions.length)}. To choose keys, use --prefix, or pipe the lines of keys changes --per-key.\n`;
+  return `Some revisions changed several keys, which are reverted together even if only one matched: ${countKeys(check.total)} in ${countRevisions(revisions.length)}. To choose keys, use --prefix or --search, or pipe keys changes without --json.\n`;
 }
 
 function describeFilteredLines({ filteredLines: count }: Selection): string {

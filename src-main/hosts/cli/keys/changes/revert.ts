@@ -75,8 +75,7 @@ export async function revertChanges(
     query.filter.prefix = prefixOfLines({ spans, lines });
   }
   const isPiped = args.includes(STANDARD_INPUT);
-  const hasRevisionLines = [...lines.values()].some((some) => some.some((line) => line.several));
-  const isChosenByText = lines.size > 0 ? hasRevisionLines : isPiped || query.words.length > 0;
+  const isChosenByText = [...lines.values()].some((some) => some.some((line) => line.several));
   return withCluster({ ...flags, keeps: !flags.dryRun }, output, async (target) => {
     const [selection, kubernetes] = await Promise.all([
       select(target, query, { ...flags, lines, overwrites }, output),
@@ -160,15 +159,15 @@ function requireMatched({ unmatched }: Selection, lines: NamedRevisions['lines']
   if (revision !== undefined && line !== undefined) throw mismatch({ revision }, line);
 }
 
-function affectedBy({ filter, revisions }: Selection): AffectedKeys {
-  const areNamed = revisions.every(({ hasAllKeys }) => hasAllKeys);
+function affectedBy({ filter, revisions, spans }: Selection): AffectedKeys {
+  const areNamed = spans.length === 0 && revisions.every(({ hasAllKeys }) => hasAllKeys);
   return areNamed ? { keys: revisions.flatMap(({ keys }) => keys) } : filter;
 }
 
 /** Applies the same rules as the window's dialog. */
 function inputOf(
   { clusterId }: Target,
-  { filter, revisions }: Selection,
+  { filter, revisions, spans }: Selection,
   flags: RevertFlags,
 ): RevertInput {
   return {
@@ -176,6 +175,7 @@ function inputOf(
     filter,
     revision: revisions[0].revision,
     selection: revisions,
+    spans,
     includesLeased: flags.includeLeased === true,
     attachesLeases: true,
     skipsUnwritable: flags.skipForbidden === true,

@@ -7,20 +7,29 @@ import {
   type HistoryFilter,
   MAX_CHANGES_NAMED,
   MAX_SELECTED_REVISIONS,
+  type RevisionSpan,
   type SelectedRevision,
 } from '#contract/history/history.ts';
 import type { Output } from '../../output/output.ts';
 import type { Target } from '../../target/cluster.ts';
 import { StatusLine } from '../bulk/status-line.ts';
 import { countChanges } from './lines.ts';
-import { ChangeListing, countRevisions, describeOmissions, type Omissions } from './listing.ts';
-import { choosePiped, type NamedKeys } from './piped-keys.ts';
+import {
+  ChangeListing,
+  countRevisions,
+  describeOmissions,
+  type ListedEntry,
+  type Omissions,
+} from './listing.ts';
+import { chooseParts, type NamedKeys } from './piped-keys.ts';
 import type { ChangeQuery } from './query.ts';
 
 export interface Selection {
   filter: HistoryFilter;
   /** Newest first. */
   revisions: [SelectedRevision, ...SelectedRevision[]];
+  /** The ranges whose changes are not all listed. Each is reverted as one change, from the keys at its two ends. */
+  spans: RevisionSpan[];
   /** A deletion follows a creation, so the two may cancel each other. */
   deletesAfterCreating: boolean;
   /** The revisions that were named individually, and have no change that passes the filters. */
@@ -49,15 +58,17 @@ export async function select(
   requireUncompacted(listing);
   const { omissions } = listing;
   const { filter } = query;
-  const piped = entries.filter(({ revision }) => named.lines.has(revision));
-  const { parts, ...counts } = await choosePiped(target, piped, named, { filter, omissions });
+  const { parts, ...counts } = await chooseParts(target, entries, named, listing);
   const chosen = entries.filter(({ revision }) => parts.get(revision)?.length !== 0);
   const [newest, ...others] = chosen.map((entry) => {
     const part = parts.get(entry.revision);
     const keys = (part ?? entry.changes.slice(0, MAX_CHANGES_NAMED)).map(({ key }) => key);
     // A net change only locates its revision, whose keys the revert reads itself.
     const isExact = !entry.isNet && !omissions.isUnconfirmed && countChanges(entry) === keys.length;
-    return { revision: entry.revision, keys, hasAllKeys: part !== undefined || isExact };
+    const hasAllKeys = part !== undefined || isExact;
+    const sources = named.lines.get(entry.revision) ?? (part === undefined ? [] : [entry]);
+    const netSince = sources.find((one) => one.netSince !== undefined)?.netSince;
+    return { revision: entry.revision, keys, hasAllKeys, netSince };
   });
   if (newest === undefined) {
     output.err(describeOmissions(omissions));
@@ -71,15 +82,26 @@ export async function select(
   const has = ({ revision, counts }: HistoryEntry, kind: ChangeKind) =>
     parts.get(revision)?.some((change) => change.kind === kind) ?? counts[kind] > 0;
   const deletion = chosen.find((entry) => has(entry, 'deleted'))?.revision ?? 0;
+  const spans = findNetSpans(listing);
+  if (spans.length > 0) delete omissions.netUpTo;
   return {
     filter,
     revisions: [newest, ...others],
+    spans,
     deletesAfterCreating: chosen.some((one) => has(one, 'created') && one.revision < deletion),
     unmatched: [...new Set(singles)].filter((revision) => !listed.has(revision)),
     ...counts,
     omissions,
     periodWarning: listing.describePeriod(),
   };
+}
+
+/** The ends of a range cannot show which of its changes match a search, or are deletions. */
+function findNetSpans({ query, spans, omissions: { netUpTo = 0 } }: ChangeListing): RevisionSpan[] {
+  if (query.words.length > 0 || query.filter.onlyDeletions) return [];
+  return spans
+    .map(({ after, upTo }) => ({ after, upTo: Math.min(upTo, netUpTo) }))
+    .filter(({ after, upTo }) => upTo - after > 1);
 }
 
 /** Only reading the revisions shows how many of them match, and that can take minutes. */
@@ -91,9 +113,9 @@ function warnOfLongRange({ spans }: ChangeListing, output: Output): void {
   );
 }
 
-async function readEntries(listing: ChangeListing, output: Output): Promise<HistoryEntry[]> {
+async function readEntries(listing: ChangeListing, output: Output): Promise<ListedEntry[]> {
   const status = new StatusLine(output);
-  const found: HistoryEntry[] = [];
+  const found: ListedEntry[] = [];
   try {
     for await (const { entries } of listing.pages()) {
       for (const entry of entries) {

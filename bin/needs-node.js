@@ -1,21 +1,18 @@
 // Loaded before anything else, in syntax that every Node version parses, so that an old one gets a clear error.
 
-/** Raftdeck requires the Node of package.json. It still builds and runs wherever a release has, so that scripts keep working. */
-const OLDEST_VERSION = '20.19';
+/** The same version is in .nvmrc, and in `engines` of package.json. */
+const OLDEST_MAJOR = 26;
 
-const numbers = (version) => version.split('.').map(Number);
-
-/** Exits unless this Node has at least the version `wanted`, such as "26" or "20.19". */
-function needsNode(wanted) {
-  const [major, minor = 0] = numbers(wanted);
-  const [ownMajor, ownMinor] = numbers(process.versions.node);
-  if (ownMajor > major || (ownMajor === major && ownMinor >= minor)) return;
+if (Number.parseInt(process.versions.node, 10) < OLDEST_MAJOR) {
   console.error(
-    `raftdeck: this is Node ${process.versions.node}, and Raftdeck needs ${wanted} or later\n` +
-      'hint: download it from https://nodejs.org',
+    `raftdeck: this is Node ${process.versions.node}, and Raftdeck needs Node ${OLDEST_MAJOR} or later\n` +
+      'hint: install it from https://nodejs.org, and run this command again',
   );
+  // npm sets this variable while it builds a git URL. It deletes the installed version before it runs any of our scripts.
+  if (process.env._PACOTE_NO_PREPARE_) {
+    console.error(
+      'warning: if you were upgrading, npm has already removed the old version of Raftdeck, but not your data',
+    );
+  }
   process.exit(1);
 }
-
-needsNode(OLDEST_VERSION);
-module.exports = needsNode;

@@ -30,7 +30,7 @@ jobs:
           name: test-output
           path: test-output
 
-  # One job for each part in test/support/parts.mjs. A limit allows 20 minutes for the set-up without a cache, and at
+  # One job for each part in test/support/parts.ts. A limit allows 20 minutes for the set-up without a cache, and at
   # least three times the part's duration on two cores.
   nightly:
     name: nightly (${{ matrix.part }})
@@ -115,8 +115,8 @@ jobs:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/test-tools
       - run: npm ci
-      - run: node test/support/prepare.mjs etcd etcdctl ssh sshd --require-programs
-      - run: node test/support/etcd-versions.mjs 3.7.4
+      - run: node test/support/prepare.ts etcd etcdctl ssh sshd --require-programs
+      - run: node test/support/etcd-versions.ts 3.7.4
       - run: npm run interruptions -- --faults 2000
 
   # Each run walks through the UI with new seeds. A failure prints the command that repeats it.
@@ -131,7 +131,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/test-tools
       - run: npm ci
-      - run: node test/support/prepare.mjs chromium etcd etcdctl --require-programs
+      - run: node test/support/prepare.ts chromium etcd etcdctl --require-programs
       - run: npm run test:e2e -- --project browser --workers 1 walk.spec -g "long walk"
         env:
           WALK_SEED: ${{ github.run_number }}0
@@ -142,7 +142,7 @@ jobs:
           name: test-output-walk
           path: test-output
 
-  # The scenario that `npm run test:windows` runs under Wine on Linux.
+  # The installed npm package on the systems that the gate does not cover.
   platforms:
     strategy:
       fail-fast: false
@@ -182,7 +182,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version-file: .nvmrc
-      - run: ${{ matrix.display }} node test/packages/first-start.mjs 'npm ci && npm start'
+      - run: ${{ matrix.display }} node test/packages/first-start.ts 'npm ci && npm start'
         env:
           RAFTDECK_DATA_DIR: ${{ runner.temp }}/raftdeck
       - uses: actions/upload-artifact@v4

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { removeDir, tempDir } from '#test/support/tools.ts';
-import { isBuilt } from './is-built.mjs';
+import { isBuilt } from './is-built.ts';
 
 const FILES = [
   'dist/built',

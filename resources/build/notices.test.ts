@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { noticesOf } from './notices.mjs';
+import { noticesOf } from './notices.ts';
 
 test.each([
   ['pgpass', /Hannes Hörl\s+Permission is hereby granted/],

@@ -1,4 +1,4 @@
-// Bundles the scripts of worker threads, because Node.js 20 cannot run TypeScript. See src-main/base/worker.ts.
+// Bundles the scripts of worker threads, because Node cannot run TypeScript inside node_modules. See src-main/base/worker.ts.
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -4,7 +4,7 @@ inputs:
   - directory: resources/proto
     exclude_paths: [resources/proto/google]
 plugins:
-  - local: [node, resources/proto/ts-plugin.mjs]
+  - local: [node, resources/proto/ts-plugin.ts]
     out: src-main/proto
     opt:
       - env=node
@@ -23,6 +23,6 @@ plugins:
       - removeEnumPrefix=true
       - useExactTypes=false
       - useOptionals=none
-  - local: [node, resources/proto/http-plugin.mjs]
+  - local: [node, resources/proto/http-plugin.ts]
     out: src-main/proto
     strategy: all

@@ -11,7 +11,7 @@ import {
   TestCluster,
   type TestMember,
 } from '#test/support/cluster.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { Access, type AccessSettings } from './access.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import { EtcdConnection } from './connection.ts';

@@ -12,7 +12,7 @@ import {
   type TxnResponse,
 } from '#proto/etcd/rpc.ts';
 import { startMember } from '#test/support/cluster.ts';
-import { has } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.ts';
 import { Access } from './access.ts';
 import { EtcdConnection } from './connection.ts';
 import { type CallContext, toRemoteError } from './errors.ts';

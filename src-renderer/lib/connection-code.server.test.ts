@@ -5,7 +5,7 @@ import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { hasOpenssl } from '#remote/testing/certificates.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
-import { has, programPath } from '#test/support/programs/find.mjs';
+import { has, programPath } from '#test/support/programs/find.ts';
 import { type ConnectionForm, connectionText } from './connection-code.ts';
 
 const plain: ClientSettings = { endpoints: ['http://a:1', 'http://b:2'] };

@@ -9,7 +9,7 @@ import { openApp, TestClient } from '#services/testing/client.ts';
 import { type BackupPlan, scheduleOn } from '#views/storage/backups/commands.ts';
 import { startMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has, programPath } from '../support/programs/find.mjs';
+import { has, programPath } from '../support/programs/find.ts';
 import { requireBuild, tempDir } from './raftdeck.ts';
 
 const run = promisify(execFile);

@@ -9,7 +9,7 @@ import type { ClientCertificates } from '#contract/clusters/summary.ts';
 import { toCompose } from '#lib/code/compose.ts';
 import { inFull } from '../support/full.ts';
 import { hasPostgres, psql, sharedPostgres } from '../support/postgres.ts';
-import { has, programPath } from '../support/programs/find.mjs';
+import { has, programPath } from '../support/programs/find.ts';
 import { Bridge, GATEWAY, GATEWAY_V6, hasBridges, type Namespace, raftdeckLine } from './bridge.ts';
 import { BIN, requireBuild } from './raftdeck.ts';
 

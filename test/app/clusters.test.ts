@@ -7,7 +7,7 @@ import { InstanceLock } from '#supervisor/instance-lock.ts';
 import { processInfo } from '#supervisor/processes/process-info.ts';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { etcdctl } from '../support/tools.ts';
 import { type Exit, type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 

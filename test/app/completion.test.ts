@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { inFull } from '../support/full.ts';
-import { has, programPath } from '../support/programs/find.mjs';
+import { has, programPath } from '../support/programs/find.ts';
 import { appEnv, removeDir, tempDir } from '../support/tools.ts';
 import { BIN } from './raftdeck.ts';
 

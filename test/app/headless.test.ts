@@ -7,7 +7,7 @@ import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { hasSshd, startSshd } from '#remote/testing/sshd.ts';
 import { TestCluster } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { programPath } from '../support/programs/find.mjs';
+import { programPath } from '../support/programs/find.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 beforeAll(requireBuild);

@@ -5,7 +5,7 @@ import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { readExample } from '../support/manual-examples.ts';
-import { has, programPath } from '../support/programs/find.mjs';
+import { has, programPath } from '../support/programs/find.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 import { onTerminal } from './terminal.ts';
 

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { TestServer } from '#remote/testing/server.ts';
 import { TestClient } from '../support/client.ts';
 import { etcdctl, freeBasePort, runNode, url } from '../support/cluster.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 requireBuild();

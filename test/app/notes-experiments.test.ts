@@ -19,7 +19,7 @@ import { ChildProcessLauncher, type Launcher } from '#supervisor/launcher.ts';
 import { appBasePort } from '#supervisor/ports/ports.ts';
 import { builtNodes } from '../support/built-nodes.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { requireBuild, tempDir } from './raftdeck.ts';
 
 requireBuild();

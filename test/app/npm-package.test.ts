@@ -7,7 +7,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { expectManual } from '../support/expect-manual.ts';
 import { inFull } from '../support/full.ts';
 import { linksOf } from '../support/markdown-links.ts';
-import { has, programPath } from '../support/programs/find.mjs';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 import { PROJECT_FILES } from './package-users.ts';
 import { follow } from './raftdeck.ts';
@@ -22,11 +21,6 @@ const home = tempDir();
 const env = { ...appEnv(), ...FOR_NPM, RAFTDECK_DATA_DIR: join(home, 'data') };
 const tarball = () => join(home, readdirSync(home).find((name) => name.endsWith('.tgz')) ?? '');
 const QUIET = ['--no-audit', '--no-fund'];
-
-/** Returns an environment that has only this Node. */
-function withNode(node: string): NodeJS.ProcessEnv {
-  return { ...env, PATH: `${dirname(node)}:/usr/bin:/bin`, HOME: home };
-}
 
 describe('the npm package', () => {
   let packed: string[] = [];
@@ -50,18 +44,8 @@ describe('the npm package', () => {
     },
   );
 
-  it.runIf(has('node-20'))('still runs a cluster on Node 20', () =>
-    runCluster(programPath('node-20')),
-  );
-  for (const name of ['node-22', 'node-24'] as const) {
-    it.runIf(has(name))(`still runs a cluster on ${name}`, inFull, () =>
-      runCluster(programPath(name)),
-    );
-  }
-
-  /** npm only warns about the `engines` of the package. */
-  async function runCluster(node: string): Promise<void> {
-    const own = withNode(node);
+  it('runs a cluster after a global installation', async () => {
+    const own = { ...env, PATH: `${dirname(process.execPath)}:/usr/bin:/bin`, HOME: home };
     const prefix = mkdtempSync(join(home, 'prefix-'));
     await run('npm', ['install', '--global', '--prefix', prefix, ...QUIET, tarball()], {
       cwd: home,
@@ -82,7 +66,7 @@ describe('the npm package', () => {
       up.process.kill();
       await up.exit;
     }
-  }
+  });
 
   it('gives a cluster to npm test, node:test, vitest and jest, with types', inFull, async () => {
     const project = join(home, 'project');

@@ -11,7 +11,7 @@ import type { App } from '#services/app/app.ts';
 import { bytes, openApp, TestClient, text } from '#services/testing/client.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has, programPath } from '../support/programs/find.mjs';
+import { has, programPath } from '../support/programs/find.ts';
 
 describe.each(['raftdeck', 'etcd'] as const)('a registry on %s', (engine) => {
   describe.skipIf(engine === 'etcd' && !hasEtcd)('with one member', () => {

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { processStat } from '#base/fs/process-stat.ts';
 import { inFull } from '../support/full.ts';
-import { has, programPath } from '../support/programs/find.mjs';
+import { has, programPath } from '../support/programs/find.ts';
 import { etcdctl } from '../support/tools.ts';
 import { BIN, follow, nodePids, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 

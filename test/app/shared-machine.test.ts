@@ -9,7 +9,7 @@ import { TEMPORARY_MODE } from '#base/temporary-node.ts';
 import { until } from '#base/testing/wait.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { inFull } from '#test/support/full.ts';
-import { findProgram } from '#test/support/programs/find.mjs';
+import { findProgram } from '#test/support/programs/find.ts';
 import { nodePids, type Raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 import { workspace } from './reset/workspace.ts';
 

@@ -9,7 +9,7 @@ import type { ClusterOptions } from '#hosts/testing/api.d.ts';
 import { startCluster } from '#hosts/testing/index.ts';
 import { enableAuth, withTimeToLogIn } from '#remote/testing/etcdctl.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { etcdctl } from '../support/tools.ts';
 import { tempDir } from './raftdeck.ts';
 

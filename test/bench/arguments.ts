@@ -33,14 +33,10 @@ export interface BenchArguments {
   before: string | undefined;
   /** The etcd executable to compare with, instead of the newest release. */
   etcd: string | undefined;
-  /** The major version of Node that runs the benchmark and our nodes. */
-  node: number;
   noEtcd: boolean;
   /** All servers and the client use TLS. */
   tls: boolean;
 }
-
-const APP_NODE = 26;
 
 export const HELP = `npm run bench -- [options]
   --publish         write each completely measured table into docs/reference/benchmarks.md; needs an idle machine,
@@ -73,7 +69,6 @@ export const HELP = `npm run bench -- [options]
   --before DIR      compare with another built checkout: its node, or with --commands, --large or --remote its commands,
                     or with --connections, --summaries or --window its app
   --etcd FILE       compare with this etcd; the default is 3.7 if Go can build it, or else the etcd on PATH
-  --node N          use this major version of Node if it can be installed; the default is ${APP_NODE}, as in the desktop app
   --no-etcd         skip etcd and measure only the node
   --tls             use TLS for client and peer connections on all servers
 `;
@@ -129,7 +124,6 @@ export function parseArguments(args: string[]): BenchArguments {
       json: { type: 'string' },
       before: { type: 'string' },
       etcd: { type: 'string' },
-      node: { type: 'string' },
       'no-etcd': { type: 'boolean', default: false },
       tls: { type: 'boolean', default: false },
     },
@@ -177,7 +171,6 @@ export function parseArguments(args: string[]): BenchArguments {
     json: values.json,
     before: values.before && resolve(values.before),
     etcd: values.etcd,
-    node: positive('node', values.node) ?? APP_NODE,
     noEtcd: values['no-etcd'],
     tls: values.tls,
   };

@@ -27,7 +27,7 @@ export async function goPrograms(
 ): Promise<Record<'etcd' | 'client', string | undefined>> {
   // Imported lazily: as part of the entry file, this module would take itself for the running command.
   const { BUILT_VERSIONS, ensureEtcd, ensureGoProgram } = await import(
-    '../support/etcd-versions.mjs'
+    '../support/etcd-versions.ts'
   );
   const version = BUILT_VERSIONS.at(-1) as string;
   const source = readFileSync(SOURCE, 'utf8');

@@ -1,10 +1,7 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '#base/errors.ts';
-import { installFromConda } from '../support/programs/install.mjs';
 import { HELP, parseArguments } from './arguments.ts';
 import { etcdEngine, ourEngine } from './cluster.ts';
 import { goPrograms } from './go-client.ts';
@@ -34,13 +31,6 @@ async function main(args: string[]): Promise<void> {
     );
   }
   if (wanted.publish) checkOptions(wanted);
-  if (!process.versions.node.startsWith(`${wanted.node}.`)) {
-    const folder = await installFromConda(`node-${wanted.node}`, `nodejs=${wanted.node}`).catch(
-      () => undefined,
-    );
-    if (folder !== undefined) return runAgainWith(join(folder, 'node'));
-    console.warn(`Node ${wanted.node} cannot be installed: using ${process.version}`);
-  }
   const go = await goPrograms(
     !wanted.commands &&
       !wanted.remote &&
@@ -77,14 +67,6 @@ async function main(args: string[]): Promise<void> {
     const written = publish(PAGE, tables, captionOf(args, machine));
     say(`\nWrote these tables to ${PAGE}: ${written.join(', ')}`);
   }
-}
-
-/** Runs this benchmark with another Node executable. */
-async function runAgainWith(node: string): Promise<void> {
-  const child = spawn(node, [...process.execArgv, ...process.argv.slice(1)], { stdio: 'inherit' });
-  process.once('exit', () => child.kill());
-  const [code] = await once(child, 'exit');
-  process.exitCode = code ?? 1;
 }
 
 function save(file: string | undefined, figures: object): void {

@@ -8,7 +8,7 @@ import { modRevisionIs, putOp } from '#services/notes/experiments/requests.ts';
 import type { Observations } from '#services/notes/test-results.ts';
 import { TestClient } from '../support/client.ts';
 import { startMember, TestCluster } from '../support/cluster.ts';
-import { builtEtcd } from '../support/etcd-versions.mjs';
+import { builtEtcd } from '../support/etcd-versions.ts';
 import {
   CONTENDERS,
   compareAndSwap,

@@ -8,7 +8,7 @@ import { deleteIf, type KeyAction, putIf } from '#lib/code/actions.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { ROOT } from '../support/tools.ts';
 import { raftdeckWanted } from './support/compat.ts';
 

@@ -8,7 +8,7 @@ import {
   type TestMember,
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { etcdWanted, NOT_COMPARED, raftdeckWanted } from './support/compat.ts';
 
 /** The default timeouts of 2 and 5 s expire on a busy machine. */

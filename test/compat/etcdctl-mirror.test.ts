@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { type Engine, startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { etcdWanted } from './support/compat.ts';
 import { EtcdctlSession } from './support/etcdctl.ts';
 import { withClients } from './support/grpc.ts';

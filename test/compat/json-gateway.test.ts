@@ -4,7 +4,7 @@ import { HTTP_ROUTES } from '#proto/etcd/http.ts';
 import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
 import type { Command } from '#remote/testing/server.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
-import { builtEtcd } from '../support/etcd-versions.mjs';
+import { builtEtcd } from '../support/etcd-versions.ts';
 import { inFull } from '../support/full.ts';
 import { NODE_MAIN } from '../support/tools.ts';
 

@@ -18,7 +18,7 @@ import { withoutManagedFields } from '#services/kubernetes-codec/objects.ts';
 import { toYaml } from '#services/kubernetes-codec/yaml.ts';
 import { startMember, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has, programPath } from '../support/programs/find.mjs';
+import { has, programPath } from '../support/programs/find.ts';
 import { ROOT, removeDir, tempDir } from '../support/tools.ts';
 
 const EVERY_KIND = join(ROOT, 'src-main/services/kubernetes-codec/testing/every-kind.yaml');

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Metrics } from '#services/shared/prometheus-text.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { compatSuite } from './support/compat.ts';
 import { etcdctl } from './support/etcdctl.ts';
 import { failure } from './support/grpc.ts';

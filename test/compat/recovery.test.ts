@@ -18,7 +18,7 @@ import {
   tempDir,
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { etcdctlAlone } from './support/etcdctl.ts';
 import { saveSnapshot } from './support/restored.ts';
 

@@ -11,7 +11,7 @@ import {
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { hasPostgres } from '../support/postgres.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { etcdctlAlone } from './support/etcdctl.ts';
 import { saveSnapshot } from './support/restored.ts';
 

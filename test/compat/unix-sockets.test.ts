@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { freePorts } from '#base/testing/free-ports.ts';
 import type { Command } from '#remote/testing/server.ts';
-import { builtEtcd } from '../support/etcd-versions.mjs';
+import { builtEtcd } from '../support/etcd-versions.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { etcdctl, RAFTDECK, url } from '../support/tools.ts';
 import { OUR_NODE, READY, Workplace } from './support/started.ts';
 

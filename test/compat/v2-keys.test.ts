@@ -5,7 +5,7 @@ import { seededRandom } from '#base/prng.ts';
 import { until } from '#base/testing/wait.ts';
 import type { TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { compatSuite } from './support/compat.ts';
 import { runOverV2, V2_PYTHON } from './support/python.ts';
 import { type Fields, V2Client, type V2Step } from './support/v2.ts';

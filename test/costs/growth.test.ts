@@ -9,7 +9,7 @@ import { until } from '#base/testing/wait.ts';
 import type { Cost } from '#contract/define.ts';
 import { openApp, TestClient } from '#services/testing/client.ts';
 import { raftdeck, tempDir } from '../app/raftdeck.ts';
-import { builtEtcd } from '../support/etcd-versions.mjs';
+import { builtEtcd } from '../support/etcd-versions.ts';
 import { inFull } from '../support/full.ts';
 import { READING_COMMANDS, type ReadingCommand } from './commands.ts';
 import { DECLARED_COSTS, READS, type Read } from './reads.ts';

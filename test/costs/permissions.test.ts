@@ -10,7 +10,7 @@ import { compareVersions } from '#base/version.ts';
 import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
 import { inParallel } from '#services/shared/parallel.ts';
 import type { ClusterOptions } from '../support/cluster.ts';
-import { builtEtcd } from '../support/etcd-versions.mjs';
+import { builtEtcd } from '../support/etcd-versions.ts';
 import { inFull } from '../support/full.ts';
 import { READS, type Read } from './reads.ts';
 import type { Store } from './store.ts';

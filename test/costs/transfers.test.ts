@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { inParallel } from '#services/shared/parallel.ts';
 import { raftdeck, tempDir } from '../app/raftdeck.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';
-import { builtEtcd } from '../support/etcd-versions.mjs';
+import { builtEtcd } from '../support/etcd-versions.ts';
 import { inFull } from '../support/full.ts';
 import { MutualTls } from '../support/mutual-tls.ts';
 import { readCounters } from './store.ts';

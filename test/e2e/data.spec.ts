@@ -1,6 +1,6 @@
 import { etcdctl } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { expectAccessible } from './a11y.ts';
 import { endpoints, expect, goTo, screenshots, test } from './fixtures.ts';
 import { keyAction, saveChanges } from './keys/editing.ts';

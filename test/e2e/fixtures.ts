@@ -8,7 +8,7 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { TestClient } from '../support/client.ts';
 import { ROOT, removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { canLaunch, launchApp, type RunningApp } from './hosts.ts';
 import { createDev, SharedApp } from './shared-app.ts';
 

@@ -11,7 +11,7 @@ import {
   type Page,
 } from '@playwright/test';
 import { appEnv, RAFTDECK, ROOT } from '../support/cluster.ts';
-import { has, programPath } from '../support/programs/find.mjs';
+import { has, programPath } from '../support/programs/find.ts';
 
 const STAND_IN = join(ROOT, 'test', 'electron', 'electron');
 

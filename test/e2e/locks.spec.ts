@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 import { etcdctl, removeDir, tempDir } from '../support/tools.ts';
 import { expectAccessible } from './a11y.ts';
 import { expect, goTo, onEachKind, screenshots, test } from './fixtures.ts';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
 import type { CDPSession } from 'playwright';
-import { programPath } from '../support/programs/find.mjs';
+import { programPath } from '../support/programs/find.ts';
 
 /** A DevTools session for a page or for the browser. */
 export type DevTools = Pick<CDPSession, 'on' | 'send'>;

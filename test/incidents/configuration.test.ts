@@ -5,7 +5,7 @@ import { idToHex } from '#base/bytes.ts';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { addMember } from '#services/testing/members.ts';
-import { builtEtcd } from '../support/etcd-versions.mjs';
+import { builtEtcd } from '../support/etcd-versions.ts';
 import { inFull } from '../support/full.ts';
 import { withCertificates } from './certificates.ts';
 import { folder } from './incidents.ts';

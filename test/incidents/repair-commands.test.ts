@@ -9,7 +9,7 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { findUnlisted } from '#services/members/unlisted-member.ts';
 import { TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { programPath } from '../support/programs/find.mjs';
+import { programPath } from '../support/programs/find.ts';
 import { removeDir, tempDir } from '../support/tools.ts';
 import { REPAIRED } from './conditions.ts';
 import { damageFollower } from './incidents.ts';

@@ -12,8 +12,8 @@ import type { CheckId, Severity } from '#contract/diagnosis/findings.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { inParallel } from '#services/shared/parallel.ts';
 import { type ClusterOptions, TestCluster, type TestMember } from '../support/cluster.ts';
-import { builtEtcd, installedEtcd } from '../support/etcd-versions.mjs';
-import { has, programPath } from '../support/programs/find.mjs';
+import { builtEtcd, installedEtcd } from '../support/etcd-versions.ts';
+import { has, programPath } from '../support/programs/find.ts';
 import { RAFTDECK, removeDir, tempDir, url } from '../support/tools.ts';
 import { PeerNetwork } from './peer-network.ts';
 

@@ -3,7 +3,7 @@
 import { ETCD } from '#remote/testing/etcd.ts';
 import type { Command } from '#remote/testing/server.ts';
 import { NODE_MAIN } from '../support/cluster.ts';
-import { builtEtcd, installedEtcd } from '../support/etcd-versions.mjs';
+import { builtEtcd, installedEtcd } from '../support/etcd-versions.ts';
 
 export interface Server {
   /** The name shown in the matrix tables. */

@@ -1,12 +1,11 @@
 /** Installs from a git URL, as docs/installing.md describes. The packages come from the configured registry. */
 import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
-import { SERVER_USER, serverProgram } from '../support/programs/unprivileged.ts';
+import { SERVER_USER } from '../support/programs/unprivileged.ts';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 
 const run = promisify(execFile);
@@ -14,26 +13,24 @@ const output = (command: string, ...args: string[]) =>
   execFileSync(command, args, { cwd: ROOT, encoding: 'utf8' });
 
 /** Returns an ordinary user's environment. As root that is another user, who cannot read root's settings and cache. */
-function userEnvironment(home: string, node: string): NodeJS.ProcessEnv {
+function userEnvironment(home: string): NodeJS.ProcessEnv {
   const isOtherUser = SERVER_USER.uid !== undefined;
   const inherited = Object.entries(appEnv()).filter(([name]) => !/^(npm_|XDG_)/.test(name));
   return {
     ...Object.fromEntries(inherited),
     ...FOR_NPM,
-    // A copy of conda-forge's Node would read OpenSSL's settings from root's cache.
-    ...(isOtherUser && { HOME: home, OPENSSL_CONF: '/dev/null' }),
+    ...(isOtherUser && { HOME: home }),
     npm_config_registry: output('npm', 'config', 'get', 'registry').trim(),
     npm_config_globalconfig: output('npm', 'config', 'get', 'globalconfig').trim(),
     npm_config_prefix: join(home, 'global'),
     npm_config_update_notifier: 'false',
-    PATH: `${dirname(node)}${delimiter}${process.env.PATH}`,
     TMPDIR: home,
     RAFTDECK_DATA_DIR: join(home, 'data'),
   };
 }
 
-/** Installs over an older installation, and runs a cluster. `node` is the program that the user has on the PATH. */
-async function installWith(node: string) {
+/** Installs over an older installation, and runs a cluster. */
+async function upgrade(): Promise<void> {
   const home = tempDir();
   onTestFinished(() => removeDir(home));
   const files = output('git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard');
@@ -46,21 +43,14 @@ async function installWith(node: string) {
   writeFileSync(join(home, 'old', 'old.js'), '#!/usr/bin/env node\nconsole.log("0.0.1");\n');
   const { uid, gid } = SERVER_USER;
   if (uid !== undefined) output('chown', '-R', `${uid}:${gid}`, home);
-  const options = { ...SERVER_USER, cwd: home, env: userEnvironment(home, node) };
+  const options = { ...SERVER_USER, cwd: home, env: userEnvironment(home) };
   const shell = async (line: string) => (await run('sh', ['-c', line], options)).stdout;
 
   const commit = '-c user.name=Test -c user.email=test@example.com commit --no-gpg-sign -qm Test';
   await shell(`cd clone && git init -q && git add -A && git ${commit}`);
   await shell('npm install -g --install-links ./old');
   expect(await shell('global/bin/raftdeck --version')).toBe('0.0.1\n');
-  const install = 'npm install -g "git+file://$PWD/clone"';
-  if ((await shell('npm --version')).startsWith('10.')) {
-    // This npm fails before it runs a script of the package, so the manual has a remedy.
-    await expect(shell(install)).rejects.toThrow('ENOTEMPTY');
-    expect(await shell('global/bin/raftdeck --version')).toBe('0.0.1\n');
-    await shell('npm uninstall -g raftdeck');
-  }
-  await shell(install);
+  await shell('npm install -g --engine-strict --allow-git=all "git+file://$PWD/clone"');
 
   const modules = join(home, 'global', 'lib', 'node_modules');
   expect(readdirSync(modules)).toEqual(['raftdeck']);
@@ -76,9 +66,6 @@ describe.runIf(process.platform !== 'win32' && existsSync(join(ROOT, '.git')))(
   'a global installation from a git URL, as an ordinary user',
   { ...inFull, timeout: 1_200_000 },
   () => {
-    it('replaces an older installation', () => installWith(process.execPath));
-    it.runIf(has('node-22'))('still replaces it on Node 22', () =>
-      installWith(serverProgram('node-22')),
-    );
+    it('replaces an older installation', upgrade);
   },
 );

@@ -9,7 +9,7 @@ import { KEYS, openCompany } from '../e2e/company.ts';
 import { addRemote, expect, goTo, ownApp } from '../e2e/fixtures.ts';
 import { changeAllListed } from '../e2e/keys/editing.ts';
 import { appEnv, etcdctl, ROOT, TestCluster } from '../support/cluster.ts';
-import { builtEtcd } from '../support/etcd-versions.mjs';
+import { builtEtcd } from '../support/etcd-versions.ts';
 import { TestPostgres } from '../support/postgres.ts';
 import { TestZooKeeper } from '../support/zookeeper.ts';
 import { collectSamples, take, test } from './stage.ts';

@@ -3,7 +3,7 @@ import { until } from '#base/testing/wait.ts';
 import { LmdbStateStore } from '#node/storage/lmdb-store.ts';
 import { etcdctl, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 
 let cluster: TestCluster;
 beforeEach(async () => {

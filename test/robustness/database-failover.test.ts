@@ -15,7 +15,7 @@ import {
 } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { hasPostgres, TestPostgres } from '../support/postgres.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 
 const LOSS = 'the database has lost committed changes';
 const BUMP = 1_000_000_000;

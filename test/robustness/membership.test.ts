@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { etcdctl, TestCluster, type TestMember } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 
 let cluster: TestCluster;
 beforeEach(async () => {

@@ -10,7 +10,7 @@ import { allFollow, caughtUp } from '#services/raft/scenarios/conditions.ts';
 import { openAppOn, TestClient, text } from '#services/testing/client.ts';
 import { etcdctl, removeDir, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
-import { has } from '../support/programs/find.mjs';
+import { has } from '../support/programs/find.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const dataDir = tempDir();

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { GLOBAL_CHECKS, listChanged, listNearTests, withoutDeleted } from './changed-files.mjs';
-import { root as projectRoot } from './commands.mjs';
+import { GLOBAL_CHECKS, listChanged, listNearTests, withoutDeleted } from './changed-files.ts';
+import { root as projectRoot } from './commands.ts';
 
 /** Skips the tests in a copy of the sources on a machine without Git. */
 const testWithGit = test.skipIf(spawnSync('git', ['--version']).status !== 0);
@@ -81,7 +81,7 @@ test('every check of the messages and the manual exists', () => {
 });
 
 test('test:near refuses an unknown commit, and suggests a valid form', () => {
-  const args = ['test/support/near.mjs', 'no-such-commit'];
+  const args = ['test/support/near.ts', 'no-such-commit'];
   const { status, stderr } = spawnSync(process.execPath, args, { cwd: projectRoot });
   expect(status).toBe(2);
   expect(String(stderr)).toContain('Cannot compare with "no-such-commit". Name a commit');

@@ -52,7 +52,7 @@ export interface ClusterOptions {
   env?: NodeJS.ProcessEnv | undefined;
   /** For the engine `database`: a server that the test may break. Default: a shared one, or TEST_DATABASE_URL. */
   postgres?: TestPostgres;
-  /** Replaces the engine's program, for example with another etcd version (etcd-versions.mjs). */
+  /** Replaces the engine's program, for example with another etcd version (etcd-versions.ts). */
   command?: Command | undefined;
   /** Replaces the main file of a Raftdeck node. */
   main?: string;

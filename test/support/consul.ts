@@ -12,7 +12,7 @@ import { freePorts } from '#base/testing/free-ports.ts';
 import { passes, until } from '#base/testing/wait.ts';
 import { makeCertificate } from '#certificates/certificate.ts';
 import { TestServer } from '#remote/testing/server.ts';
-import { has, programPath } from './programs/find.mjs';
+import { has, programPath } from './programs/find.ts';
 import { removeDir, tempDir } from './tools.ts';
 
 export const hasConsul: boolean = has('consul');

@@ -1,5 +1,5 @@
 /**
- * Moves a test to the second tier: the gate skips it and `npm run test:all` runs it. Use it for tests that are slow,
+ * Moves a test to the tier `full`: the gate skips it and `npm run test:all` runs it. Use it for tests that are slow,
  * wait for elections or timeouts, or repeat a check at a larger scale. Pass it as the second argument of a test or a
  * `describe`, in Vitest and in Playwright:
  *
@@ -8,7 +8,7 @@
  *     test('has its own timeout', { ...inFull, timeout: 200_000 }, async () => { … });
  *
  * The hooks of a `describe` run only if one of its tests does. `npx vitest run FILE` and `npx playwright test FILE` run
- * both tiers.
+ * all tiers.
  *
  * Give `it.concurrent` a copy, `{ ...inFull }`. Vitest writes to its options, which would make later tests concurrent too.
  */

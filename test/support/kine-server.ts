@@ -12,7 +12,7 @@ import {
 import { KVClient } from '#remote/clients.ts';
 import { TestServer } from '#remote/testing/server.ts';
 import { compareMod, deleteOp } from '#services/keys/keys.ts';
-import { builtSqliteKine } from './kine.mjs';
+import { builtSqliteKine } from './kine.ts';
 import { removeDir, tempDir } from './tools.ts';
 
 const CONCURRENT_WRITES = 8;

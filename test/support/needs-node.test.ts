@@ -1,29 +1,57 @@
+// @module-tag integration
 import { spawnSync } from 'node:child_process';
-import { expect, test } from 'vitest';
-import { ROOT } from './tools.ts';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { ROOT, removeDir, tempDir } from './tools.ts';
 
-function runAs(version: string, ...args: string[]) {
+const REQUIRED = Number(readFileSync(join(ROOT, '.nvmrc'), 'utf8'));
+const OLD = `${REQUIRED - 1}.9.0`;
+const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+
+/** Runs a command line in which every Node process reports this version. */
+function runAs(version: string, line: string, variables: NodeJS.ProcessEnv = {}) {
   const pretend = `Object.defineProperty(process.versions, 'node', { value: '${version}' })`;
-  const flags = ['--import', `data:text/javascript,${pretend}`];
-  return spawnSync(process.execPath, [...flags, ...args], { cwd: ROOT, encoding: 'utf8' });
+  // Node runs --require before --import, so the preload must be a file too.
+  const folder = tempDir();
+  onTestFinished(() => removeDir(folder));
+  const preload = join(folder, 'pretend.cjs');
+  writeFileSync(preload, pretend);
+  const env = {
+    ...process.env,
+    NODE_OPTIONS: `--require ${JSON.stringify(preload)}`,
+    RAFTDECK_DATA_DIR: folder,
+    ...variables,
+  };
+  return spawnSync(line, { cwd: ROOT, env, shell: true, encoding: 'utf8', timeout: 30_000 });
 }
 
-test.each([
-  ['bin/raftdeck', '18.20.0', '20.19'],
-  ['bin/raftdeck', '20.18.3', '20.19'],
-  ['resources/build/build.mjs', '20.18.3', '20.19'],
-  ['test/support/needs-node.mjs', '24.16.0', '26'],
-])('%s reports that Node %s is older than %s', (script, version, wanted) => {
-  const { status, stderr } = runAs(version, script, '--version');
-  expect(status).toBe(1);
-  expect(stderr).toContain(`this is Node ${version}, and Raftdeck needs ${wanted} or later`);
+describe('an older Node', () => {
+  test.each([
+    ['raftdeck', 'node bin/raftdeck --version'],
+    ...['start', 'prepare', 'build', 'test', 'test:integration', 'test:all'].map((name) => [
+      name,
+      scripts[name],
+    ]),
+  ])('gets one error from %s', (_name, line) => {
+    expect(runAs(OLD, line)).toMatchObject({
+      status: 1,
+      stdout: '',
+      stderr:
+        `raftdeck: this is Node ${OLD}, and Raftdeck needs Node ${REQUIRED} or later\n` +
+        'hint: install it from https://nodejs.org, and run this command again\n',
+    });
+  });
+
+  test('reports that an upgrade from a git URL has removed the installed version', () => {
+    const { status, stderr } = runAs(OLD, scripts.prepare, {
+      _PACOTE_NO_PREPARE_: 'git+file:///a',
+    });
+    expect(status).toBe(1);
+    expect(stderr).toContain('npm has already removed the old version of Raftdeck');
+  });
 });
 
-test.each([
-  ['resources/build/build.mjs', '20.19.0'],
-  ['resources/build/build.mjs', '24.16.0'],
-  ['test/support/needs-node.mjs', '26.0.0'],
-  ['test/support/needs-node.mjs', '27.0.0'],
-])('%s accepts Node %s', (script, version) => {
-  expect(runAs(version, script, '--if-packing')).toMatchObject({ status: 0, stderr: '' });
+test.each([`${REQUIRED}.0.0`, `${REQUIRED + 1}.0.0`])('Node %s is accepted', (version) => {
+  expect(runAs(version, 'node bin/needs-node.js')).toMatchObject({ status: 0, stderr: '' });
 });

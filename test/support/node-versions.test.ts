@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { root } from './commands.mjs';
-import { RECOMMENDED_NODE } from './node-versions.mjs';
+import { root } from './commands.ts';
 
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
+const REQUIRED_NODE = read('.nvmrc').trim();
 
 it.each(['README.md', 'README.zh-CN.md', 'docs/installing.md'])(
-  '%s recommends the Node version of .nvmrc',
+  '%s names the Node version of .nvmrc',
   (page) => {
     const named = [...read(page).matchAll(/(?:Use|使用) Node (\d+)/g)].map(([, major]) => major);
-    expect(named).toEqual([String(RECOMMENDED_NODE)]);
+    expect(named).toEqual([REQUIRED_NODE]);
   },
 );
 
@@ -24,5 +24,5 @@ it.each(['workflows/test.yml', 'workflows/release.yml', 'actions/test-tools/acti
 
 it('requires the Node version of .nvmrc in package.json', () => {
   const { engines } = JSON.parse(read('package.json'));
-  expect(engines.node).toBe(`>=${RECOMMENDED_NODE}`);
+  expect(engines.node).toBe(`>=${REQUIRED_NODE}`);
 });

@@ -4,16 +4,18 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { MAX_WORKERS } from '#base/testing/free-ports.ts';
-import { root } from './commands.mjs';
-import { summarizeParts } from './part-summary.mjs';
-import { PARTS, SERIAL, selectParts, testFiles } from './parts.mjs';
+import { root } from './commands.ts';
+import { summarizeParts } from './part-summary.ts';
+import { PARTS, SERIAL, selectParts, testFiles } from './parts.ts';
 import {
   combine,
   describeSkipped,
   failedCheck,
+  rejectSkipped,
   resultOfPlaywright,
   resultOfVitest,
-} from './reports.mjs';
+  type VitestFile,
+} from './reports.ts';
 
 const NAMES = Object.keys(PARTS);
 const FILES = testFiles();
@@ -21,7 +23,7 @@ const select = (...args: string[]) => selectParts(args, FILES);
 const read = (path: string) => readFileSync(join(root, path), 'utf8');
 
 describe('the parts of test:all', () => {
-  test('contain every second-tier file exactly once, apart from the repeated ones', () => {
+  test('contain every test file exactly once, apart from the repeated ones', () => {
     const parts = select().filter(({ paths }) => paths !== undefined);
     expect(parts.flatMap(({ files }) => files).sort()).toEqual([...FILES].sort());
     expect(parts.filter(({ files }) => files.length === 0)).toEqual([]);
@@ -59,7 +61,7 @@ describe('the parts of test:all', () => {
   });
 
   test('reject an unknown part before anything runs', () => {
-    const args = [join(root, 'test/support/run-parts.mjs'), 'matrix', 'browsers'];
+    const args = [join(root, 'test/support/run-parts.ts'), 'matrix', 'browsers'];
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
     expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
     expect(stderr).toContain(`There is no part "browsers". Choose from ${NAMES.join(', ')}.`);
@@ -74,7 +76,8 @@ describe('the summary of test:all', () => {
     endTime: 1_000 * seconds,
     assertionResults: [{ status, tags: ['full'], fullName: 'a test', failureMessages: ['no'] }],
   });
-  const ofVitest = (...testResults: object[]) => resultOfVitest(root, { testResults }, 'full');
+  const ofVitest = (...testResults: VitestFile[]) =>
+    resultOfVitest(root, { testResults }, ['full']);
   const part = (name: string, result: ReturnType<typeof combine>) => ({
     name,
     args: [name],
@@ -166,6 +169,16 @@ describe('the summary of test:all', () => {
       `  ${CLUSTERS}`,
     ]);
     expect(describeSkipped(combine([]))).toEqual([]);
+  });
+
+  test.each([
+    [[], 1],
+    [['integration'], 0],
+    [['integration', 'full'], 0],
+  ])('in the quick tier, a skipped test with the tags %j counts as %i failures', (tags, failed) => {
+    const assertionResults = [{ status: 'skipped', tags, fullName: 'a test', failureMessages: [] }];
+    const testResults = [{ ...vitestFile(CLUSTERS, '', 0), assertionResults }];
+    expect(rejectSkipped(resultOfVitest(root, { testResults }, ['quick'])).failed).toBe(failed);
   });
 
   test('counts a file that cannot be loaded as failed', () => {

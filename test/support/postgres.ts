@@ -6,7 +6,7 @@ import { freePorts } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { makeCertificate } from '#certificates/certificate.ts';
 import { TestServer } from '#remote/testing/server.ts';
-import { has } from './programs/find.mjs';
+import { has } from './programs/find.ts';
 import { giveToServerUser, SERVER_USER, serverProgram } from './programs/unprivileged.ts';
 import { removeDir, tempDir } from './tools.ts';
 

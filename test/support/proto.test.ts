@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { root, toolPath } from './commands.mjs';
+import { root, toolPath } from './commands.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'raftdeck-proto-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));

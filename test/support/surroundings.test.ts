@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 /** Starts a detached server. It shares the standard output, which therefore stays open until both have exited. */
 const RUNNER = `
 import { spawn } from 'node:child_process';
-import { surroundings } from '${new URL('./surroundings.mjs', import.meta.url)}';
+import { surroundings } from '${new URL('./surroundings.ts', import.meta.url)}';
 const env = surroundings();
 const options = { env, detached: true, stdio: ['ignore', 'inherit', 'ignore'] };
 const server = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 120_000)'], options);

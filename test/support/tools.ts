@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { ownPorts } from '#base/testing/free-ports.ts';
 import { withTimeToLogIn } from '#remote/testing/etcdctl.ts';
 import { TRIAL_PORT_OFFSET } from '#supervisor/ports/ports.ts';
-import { addProgramsToPath, programPath } from './programs/find.mjs';
+import { addProgramsToPath, programPath } from './programs/find.ts';
 
 /** Outside the ranges of `freeBasePort` and `raftdeck up`, and below the ephemeral ports. */
 const APP_PORTS = [24_100, 28_100] as const;
@@ -100,7 +100,7 @@ export function etcdctl(endpoints: string[], ...args: string[]): Ran {
   return { code: result.status, stdout: result.stdout, stderr: result.stderr };
 }
 
-/** The environment for commands that download packages; see surroundings.mjs. */
+/** The environment for commands that download packages; see surroundings.ts. */
 export const FOR_NPM = {
   NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? process.env.REGISTRY_CA_CERTS,
   // `npm ci` has just cached most of the packages.

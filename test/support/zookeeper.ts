@@ -15,8 +15,8 @@ import zookeeper, { type Client, type Option } from 'node-zookeeper-client';
 import { freePorts } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { TestServer } from '#remote/testing/server.ts';
-import { has, programPath } from './programs/find.mjs';
-import { expand } from './programs/paths.mjs';
+import { has, programPath } from './programs/find.ts';
+import { expand } from './programs/paths.ts';
 import { removeDir, tempDir } from './tools.ts';
 
 export const hasZooKeeper: boolean = has('zookeeper', 'java');

@@ -1,32 +1,20 @@
-/** Runs the installed package on the system under test: Windows Node under Wine, or this machine's Node. */
+/** Runs the installed package with this machine's Node. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
-import { programPath } from '../support/programs/find.mjs';
 
-const { SCENARIO_HOME: HOME = '', WINEPREFIX } = process.env;
-const IS_WINE = WINEPREFIX !== undefined && process.platform === 'linux';
-const IS_WINDOWS = IS_WINE || process.platform === 'win32';
-
-/** Returns the path by which the system under test knows a file. */
-export const pathThere = (path: string): string =>
-  IS_WINE ? `Z:${path.replaceAll('/', '\\')}` : path;
-
-/** Given only a name, Wine would run Node through start.exe, which does not pass on Ctrl-C. */
-export const NODE = IS_WINE ? programPath('node-windows') : process.execPath;
-const RAFTDECK = pathThere(join(HOME, 'node_modules/raftdeck/bin/raftdeck'));
+const { SCENARIO_HOME: HOME = '' } = process.env;
+const IS_WINDOWS = process.platform === 'win32';
+const RAFTDECK = join(HOME, 'node_modules/raftdeck/bin/raftdeck');
 
 /** The words with which a scheduler would start `raftdeck`. */
-export const PROGRAM: readonly string[] = [pathThere(NODE), RAFTDECK];
+export const PROGRAM: readonly string[] = [process.execPath, RAFTDECK];
 
 /** The variables by which Raftdeck recognizes the shell of `Machine.script`. */
 const IN_SHELL = IS_WINDOWS
   ? { SHELL: '', PSModulePath: '', PSMODULEPATH: '', PROMPT: '$P$G' }
   : { SHELL: '/bin/sh' };
-
-/** Wine takes TEMP from its registry instead of the environment. */
-const SET_TEMP = 'data:text/javascript,process.env.TEMP=process.env.SCENARIO_TEMP';
 
 /** Node cannot send Ctrl-C on Windows, so there the command raises SIGINT itself once its `.ctrl-c` file exists. */
 const CTRL_C = `data:text/javascript,import { existsSync } from 'node:fs';
@@ -44,14 +32,14 @@ export interface Result {
   stderr: string;
 }
 
-/** A running program. Its output goes to files, because Node under Wine cannot use a Unix pipe. */
+/** A running program. Its output goes to files, which are kept if the test fails. */
 export class Program {
   readonly exited: Promise<Result>;
   readonly #child: ChildProcess;
   readonly #stem: string;
 
   constructor(command: string[], cwd: string, stem: string, variables: NodeJS.ProcessEnv) {
-    const [file = '', ...args] = IS_WINE ? [programPath('wine'), ...command] : command;
+    const [file = '', ...args] = command;
     const [out, err] = [openSync(`${stem}.out`, 'a'), openSync(`${stem}.err`, 'a')];
     const env = Object.assign({ CTRL_C_FILE: `${stem}.ctrl-c` }, process.env, IN_SHELL, variables);
     this.#stem = stem;
@@ -75,9 +63,9 @@ export class Program {
     return match;
   }
 
-  /** Presses Ctrl-C. Wine translates the signal to the console event. */
+  /** Presses Ctrl-C. */
   interrupt(): Promise<Result> {
-    if (process.platform === 'win32') writeFileSync(`${this.#stem}.ctrl-c`, '');
+    if (IS_WINDOWS) writeFileSync(`${this.#stem}.ctrl-c`, '');
     else this.#child.kill('SIGINT');
     return this.exited;
   }
@@ -98,13 +86,11 @@ export class Machine {
   readonly dataDir: string = join(this.folder, 'data');
   readonly tempDir: string = join(this.folder, 'temp');
   readonly #programs: Program[] = [];
-  readonly #variables: NodeJS.ProcessEnv = { RAFTDECK_DATA_DIR: pathThere(this.dataDir) };
+  readonly #variables: NodeJS.ProcessEnv = { RAFTDECK_DATA_DIR: this.dataDir };
 
   constructor() {
     mkdirSync(this.tempDir);
-    // Wine finds its server through TMPDIR.
-    const names = IS_WINE ? ['SCENARIO_TEMP'] : ['TEMP', 'TMP', 'TMPDIR'];
-    for (const name of names) this.#variables[name] = pathThere(this.tempDir);
+    for (const name of ['TEMP', 'TMP', 'TMPDIR']) this.#variables[name] = this.tempDir;
   }
 
   /** Sets a variable for the programs that are started later. */
@@ -120,12 +106,12 @@ export class Machine {
   }
 
   node(...args: string[]): Program {
-    return this.#start(NODE, ...(IS_WINE ? ['--import', SET_TEMP] : []), ...args);
+    return this.#start(process.execPath, ...args);
   }
 
   /** Starts `raftdeck`. A string is split at its spaces. */
   launch(args: string | string[]): Program {
-    const preload = process.platform === 'win32' ? ['--import', CTRL_C] : [];
+    const preload = IS_WINDOWS ? ['--import', CTRL_C] : [];
     const words = typeof args === 'string' ? args.split(' ') : args;
     return this.node(...preload, RAFTDECK, ...words);
   }
@@ -141,11 +127,6 @@ export class Machine {
     const text = lines.map((line) => line.replace(/^raftdeck /, `node "${RAFTDECK}" `));
     writeFileSync(join(this.folder, file), text.join(IS_WINDOWS ? '\r\n' : '\n'));
     return outputOf(IS_WINDOWS ? this.#start('cmd', '/q', '/c', file) : this.#start('sh', file));
-  }
-
-  /** Kills processes by the pids that the system under test uses, which under Wine are not Linux's. */
-  async kill(...pids: number[]): Promise<void> {
-    await outputOf(this.node('-e', `for (const pid of [${pids}]) process.kill(pid, 9)`));
   }
 
   /** Kills the programs that a failed test left running. */

@@ -1,5 +1,5 @@
 import { defineConfig } from '@playwright/test';
-import { programPath } from '../support/programs/find.mjs';
+import { programPath } from '../support/programs/find.ts';
 
 export default defineConfig({
   testDir: '.',

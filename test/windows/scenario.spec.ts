@@ -1,4 +1,4 @@
-/** The installed npm package on Windows, macOS or Wine. Start it with `npm run test:windows`. */
+/** The installed npm package on Windows or macOS. Start it with `npm run test:windows`. */
 import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { test as base, expect, type Page } from '@playwright/test';
 import { TEST_FOLDER_PREFIX } from '#base/test-cluster-record.ts';
 import { taskAction } from '#views/storage/backups/commands.ts';
 import { readExample } from '../support/manual-examples.ts';
-import { Machine, NODE, PROGRAM, pathThere } from './machine.ts';
+import { Machine, PROGRAM } from './machine.ts';
 
 interface NodeStatus {
   name: string;
@@ -142,7 +142,7 @@ test('makes a backup with the command line of the scheduled task', async ({ mach
   const created = await status(machine, 'clusters create shop --nodes 1');
   await put(machine, 'kept');
   const folder = join(machine.folder, "Jo's backups");
-  const paths = { dataDir: pathThere(machine.dataDir), folder: pathThere(folder) };
+  const paths = { dataDir: machine.dataDir, folder };
   const { execute, argument } = taskAction({
     program: PROGRAM,
     clusterId: 'shop',
@@ -198,12 +198,15 @@ test('stops the nodes after Ctrl-C has killed Electron', async ({ machine }) => 
   const { endpoints } = await status(machine, 'clusters create shop --nodes 1');
   // Windows allows symbolic links only for administrators.
   const place = process.platform === 'win32' ? cpSync : symlinkSync;
-  place(NODE, join(machine.folder, NODE.endsWith('.exe') ? 'electron.exe' : 'electron'));
+  place(
+    process.execPath,
+    join(machine.folder, process.platform === 'win32' ? 'electron.exe' : 'electron'),
+  );
   const preload = `--import=data:text/javascript,${encodeURIComponent(AS_ELECTRON)}`;
   machine.setVariable('NODE_OPTIONS', preload);
-  machine.setVariable('ELECTRON_OVERRIDE_DIST_PATH', pathThere(machine.folder));
+  machine.setVariable('ELECTRON_OVERRIDE_DIST_PATH', machine.folder);
   machine.setVariable('RAFTDECK_START_TIMEOUT', '120');
-  // With --native, Linux needs a display, and root needs --no-sandbox.
+  // Linux needs a display, and root needs --no-sandbox.
   machine.setVariable('WAYLAND_DISPLAY', 'none');
   const app = machine.launch('app --no-sandbox');
   const log = join(machine.dataDir, 'window.log');
@@ -246,7 +249,7 @@ for (const killed of [['owner'], ['node', 'owner']]) {
     expect(testFolders(machine)).toHaveLength(1);
     await machine.raftdeck('run -- node -v');
     expect(testFolders(machine), 'a live cluster is not swept').toHaveLength(1);
-    await machine.kill(...killed.map((name) => cluster[name]));
+    for (const name of killed) process.kill(cluster[name], 'SIGKILL');
     await expect.poll(() => listening([cluster.url])).toEqual([]);
     await machine.raftdeck('run -- node -v');
     await expect.poll(() => testFolders(machine)).toEqual([]);

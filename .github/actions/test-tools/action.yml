@@ -9,7 +9,7 @@ runs:
     - uses: actions/setup-node@v4
       with:
         node-version-file: .nvmrc
-    # Go builds the other versions of etcd. micromamba provides Node, Consul, PowerShell and Kubernetes.
+    # Go builds the other versions of etcd. micromamba provides Consul, PowerShell and Kubernetes.
     - uses: actions/setup-go@v5
       with:
         go-version: stable
@@ -24,4 +24,4 @@ runs:
         path: |
           ~/.cache/raftdeck/etcd
           ~/.cache/raftdeck/kine-*
-        key: servers-${{ github.job }}-${{ hashFiles('test/support/etcd-versions.mjs', 'test/support/kine.mjs') }}
+        key: servers-${{ github.job }}-${{ hashFiles('test/support/etcd-versions.ts', 'test/support/kine.ts') }}

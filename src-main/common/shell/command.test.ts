@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
-import { findProgram } from '#test/support/programs/find.mjs';
+import { findProgram } from '#test/support/programs/find.ts';
 import { utf8Encode } from '../escapes.ts';
 import {
   type Command,

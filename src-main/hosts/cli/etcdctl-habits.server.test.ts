@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
-import { programPath } from '#test/support/programs/find.mjs';
+import { programPath } from '#test/support/programs/find.ts';
 import { runInProcess } from './testing/in-process.ts';
 
 describe.skipIf(!hasEtcd)("a command line in etcdctl's style", () => {

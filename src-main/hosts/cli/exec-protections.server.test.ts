@@ -11,7 +11,7 @@ import {
   tempDir,
 } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { programPath } from '#test/support/programs/find.mjs';
+import { programPath } from '#test/support/programs/find.ts';
 import { runInProcess } from './testing/in-process.ts';
 import { runningApp } from './testing/running-app.ts';
 import { raftdeck } from './testing/shell.ts';

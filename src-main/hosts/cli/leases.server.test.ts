@@ -11,7 +11,7 @@ import {
   type TestMember,
   tempDir,
 } from '#test/support/cluster.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
 import { runInProcess } from './testing/in-process.ts';
 

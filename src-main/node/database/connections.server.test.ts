@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '#base/testing/free-ports.ts';
 import { hasPostgres, sharedPostgres } from '#test/support/postgres.ts';
-import { has, programPath } from '#test/support/programs/find.mjs';
+import { has, programPath } from '#test/support/programs/find.ts';
 import { removeDir, tempDir } from '#test/support/tools.ts';
 import { Connections } from './connections.ts';
 import { unusable } from './errors.ts';

@@ -12,7 +12,7 @@ import {
 } from '#test/support/database-engines.ts';
 import { inFull } from '#test/support/full.ts';
 import { hasPostgres } from '#test/support/postgres.ts';
-import { has } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.ts';
 
 const FOLDER = join(ROOT, 'test/releases');
 const RELEASES = ALL_RELEASES.filter((name) => existsSync(join(FOLDER, name, 'database.sql')));

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CodedError } from '#base/errors.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
-import { has } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.ts';
 import { LmdbStateStore, type LmdbStoreOptions } from './lmdb-store.ts';
 import { TABLES } from './types.ts';
 

@@ -12,7 +12,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { z } from 'zod';
 import { until } from '#base/testing/wait.ts';
 import { inFull } from '#test/support/full.ts';
-import { findProgram } from '#test/support/programs/find.mjs';
+import { findProgram } from '#test/support/programs/find.ts';
 import { Authority, hasOpenssl, type Pair } from '../testing/certificates.ts';
 import { ApiServer } from './api-server.ts';
 import { findEtcd } from './find.ts';

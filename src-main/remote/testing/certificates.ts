@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { findProgram, has } from '#test/support/programs/find.mjs';
+import { findProgram, has } from '#test/support/programs/find.ts';
 
 export const OPENSSL: string = findProgram('openssl') ?? 'openssl';
 export const hasOpenssl: boolean = has('openssl');

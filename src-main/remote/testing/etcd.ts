@@ -1,4 +1,4 @@
-import { findProgram, has, hasStrictly } from '#test/support/programs/find.mjs';
+import { findProgram, has, hasStrictly } from '#test/support/programs/find.ts';
 
 export const ETCD: string = findProgram('etcd') ?? 'etcd';
 export const hasEtcd: boolean = has('etcd', 'etcdctl');

@@ -1,6 +1,6 @@
 /** Runs etcdctl, for setup that the app cannot do. */
 import { execFileSync } from 'node:child_process';
-import { programPath } from '#test/support/programs/find.mjs';
+import { programPath } from '#test/support/programs/find.ts';
 
 /** Raises etcdctl's two-second login timeout, which a password hash can exceed on a busy machine. */
 export function withTimeToLogIn(args: string[]): string[] {

@@ -9,7 +9,7 @@ import { stringify } from 'yaml';
 import { freePorts } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { type ClusterOptions, startMember, TestMember } from '#test/support/cluster.ts';
-import { has, programPath } from '#test/support/programs/find.mjs';
+import { has, programPath } from '#test/support/programs/find.ts';
 import { Authority, OPENSSL, type Pair } from './certificates.ts';
 import { Kubelet } from './kubelet.ts';
 import { TestServer } from './server.ts';

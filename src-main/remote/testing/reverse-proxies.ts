@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '#base/testing/free-ports.ts';
 import { passes, until } from '#base/testing/wait.ts';
-import { has, programPath } from '#test/support/programs/find.mjs';
+import { has, programPath } from '#test/support/programs/find.ts';
 import { parseEndpoint } from '../endpoint.ts';
 import { type Command, TestServer } from './server.ts';
 

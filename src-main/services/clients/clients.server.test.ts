@@ -13,7 +13,7 @@ import { Compare_CompareTarget as Target } from '#proto/etcd/rpc.ts';
 import { removeDir, TestCluster, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { hasPostgres } from '#test/support/postgres.ts';
-import { has, programPath } from '#test/support/programs/find.mjs';
+import { has, programPath } from '#test/support/programs/find.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 import { requestJsonLine } from './json-lines.ts';

@@ -4,7 +4,7 @@ import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { removeDir, startMember, tempDir } from '#test/support/cluster.ts';
-import { has } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.ts';
 import type { App } from '../app/app.ts';
 import { openApp, TestClient } from '../testing/client.ts';
 import { responsesJsonLines } from './json-lines.ts';

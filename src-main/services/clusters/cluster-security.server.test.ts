@@ -9,9 +9,9 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { certificateFiles } from '#supervisor/certificates.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
-import { programPath } from '#test/support/programs/find.mjs';
+import { programPath } from '#test/support/programs/find.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 

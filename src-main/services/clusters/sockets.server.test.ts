@@ -10,7 +10,7 @@ import { Access } from '#remote/access.ts';
 import { Authority, hasOpenssl } from '#remote/testing/certificates.ts';
 import { TestServer } from '#remote/testing/server.ts';
 import { hasSshd, startSshd, type TestSshd } from '#remote/testing/sshd.ts';
-import { has, programPath } from '#test/support/programs/find.mjs';
+import { has, programPath } from '#test/support/programs/find.ts';
 import { removeDir, tempDir } from '#test/support/tools.ts';
 import type { App } from '../app/app.ts';
 import { MetricsSource } from '../shared/metrics-source.ts';

@@ -15,7 +15,7 @@ import { TestClient as EtcdClient } from '#test/support/client.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
 import { hasConsul, TestConsul } from '#test/support/consul.ts';
 import { inFull } from '#test/support/full.ts';
-import { has } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 import { remoteError } from '../testing/remote-error.ts';

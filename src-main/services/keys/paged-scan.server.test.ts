@@ -8,7 +8,7 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { SlowLink } from '#remote/testing/slow-link.ts';
 import { type ClusterOptions, startMember, type TestMember } from '#test/support/cluster.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
 import { type ScanPage, scanPages } from './paged-scan.ts';
 

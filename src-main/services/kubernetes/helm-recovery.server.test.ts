@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
 import { etcdctl, startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { has } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.ts';
 import { AuditLog } from './testing/audit-log.ts';
 import { CLAIMS, Ledger } from './testing/ledger.ts';
 import { deployOthers } from './testing/other-tools.ts';

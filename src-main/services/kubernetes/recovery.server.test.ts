@@ -9,7 +9,7 @@ import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { hasKubernetes, TestKubernetes } from '#remote/testing/kubernetes.ts';
 import { etcdctl, startMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { findProgram, has } from '#test/support/programs/find.mjs';
+import { findProgram, has } from '#test/support/programs/find.ts';
 import { contentOf, listEverything } from './testing/cluster-content.ts';
 import { commandsIn, runScript } from './testing/run-script.ts';
 

@@ -3,7 +3,7 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth } from '#remote/testing/etcdctl.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { etcdctl, startMember, TestCluster } from '#test/support/cluster.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
 import { hasLeader, openApp, openAppOn, TestClient } from '../testing/client.ts';
 

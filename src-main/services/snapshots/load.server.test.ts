@@ -16,7 +16,7 @@ import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { TestClient } from '#test/support/client.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
 import { openFile } from './files.ts';
 import { loadSnapshot } from './load.ts';

@@ -5,7 +5,7 @@ import { until } from '#base/testing/wait.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { type ClusterOptions, removeDir, startMember, tempDir } from '#test/support/cluster.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
 import { hasPostgres } from '#test/support/postgres.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';

@@ -8,7 +8,7 @@ import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
 import type { Store } from '#test/costs/store.ts';
 import { setTeamRole, startSharedStore } from '#test/costs/team.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 import { MAX_RANGES } from '../watch/readable-watch.ts';

@@ -8,7 +8,7 @@ import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
 import { bytes, hasLeader, openApp, TestClient } from '../testing/client.ts';

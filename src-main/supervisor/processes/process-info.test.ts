@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { findProgram, has } from '#test/support/programs/find.mjs';
+import { findProgram, has } from '#test/support/programs/find.ts';
 import { processInfo } from './process-info.ts';
 
 const powershell = findProgram('powershell');

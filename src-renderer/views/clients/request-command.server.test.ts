@@ -6,7 +6,7 @@ import { leaseCommand } from '#lib/code/etcdctl.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { requestsOf } from '#services/clients/recorded-request.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { has } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.ts';
 import { requestCommand } from './request-command.ts';
 
 describe.skipIf(!has('etcdctl'))('the command of a request', () => {

@@ -14,7 +14,7 @@ import type { Cluster } from '#hosts/testing/api.d.ts';
 import { startCluster } from '#hosts/testing/index.ts';
 import { appEnv } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { goHolder, javaHolder } from '../../support/lease-clients.mjs';
+import { goHolder, javaHolder } from '../../support/lease-clients.ts';
 import { post } from '../gateway-calls.ts';
 import { BIN, requireBuild } from '../raftdeck.ts';
 

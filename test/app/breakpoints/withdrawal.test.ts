@@ -11,7 +11,7 @@ import { LONG_TTL, readLedgers } from '#base/lease-ledger.ts';
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { inFull } from '../../support/full.ts';
-import { has, programPath } from '../../support/programs/find.mjs';
+import { has, programPath } from '../../support/programs/find.ts';
 import { post } from '../gateway-calls.ts';
 import { type Exit, type Raftdeck, raftdeck, requireBuild, tempDir } from '../raftdeck.ts';
 

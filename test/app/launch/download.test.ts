@@ -48,7 +48,7 @@ describe.runIf(process.platform === 'linux')('the download of Electron', inFull,
     const env = { HTTPS_PROXY: closed, ELECTRON_MIRROR: `${closed}/` };
     await expectWindow(checkout, checkout.launch([], env));
     const scripts = { start: 'node bin/raftdeck app' };
-    const manifest = { version: '0.0.0', engines: { node: '>=20.19' }, scripts };
+    const manifest = { version: '0.0.0', scripts };
     checkout.write('package.json', JSON.stringify(manifest));
     await expectWindow(checkout, checkout.run(['npm', 'start', '--no-update-notifier'], env));
     expect(proxy.asked).toHaveLength(2);

@@ -10,7 +10,7 @@ import { NO_WINDOW, type NoWindow, noWindowText } from '#hosts/cli/window/no-win
 import { APP_URL } from '#hosts/security/window-policy.ts';
 import { createApp } from '#services/app/app.ts';
 import { inFull } from '#test/support/full.ts';
-import { has, programPath } from '#test/support/programs/find.mjs';
+import { has, programPath } from '#test/support/programs/find.ts';
 import { ROOT } from '#test/support/tools.ts';
 import { nodePids } from '../raftdeck.ts';
 import { Checkout, type Launch } from './checkout.ts';
@@ -171,7 +171,7 @@ describe.runIf(process.platform === 'linux' && has('chromium'))('the window', in
 
   it("passes the workflow's check of a first start", async () => {
     const checkout = await withStandIn({ startsClusters: true });
-    const script = join(ROOT, 'test', 'packages', 'first-start.mjs');
+    const script = join(ROOT, 'test', 'packages', 'first-start.ts');
     const check = checkout.run([process.execPath, script, 'node bin/raftdeck --no-sandbox']);
     expect(await check.exit, check.stderr()).toBe(0);
     expect(await nodePids(checkout.dataDir)).toEqual([]);

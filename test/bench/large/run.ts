@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '#base/errors.ts';
-import { programPath } from '../../support/programs/find.mjs';
+import { programPath } from '../../support/programs/find.ts';
 import { RAFTDECK, removeDir, tempDir } from '../../support/tools.ts';
 import { Cluster, type Engine } from '../cluster.ts';
 import { runCommand, STDOUT_FILE } from '../command.ts';

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '#base/errors.ts';
 import { EtcdConnection } from '#remote/connection.ts';
-import { programPath } from '../../support/programs/find.mjs';
+import { programPath } from '../../support/programs/find.ts';
 import { removeDir, tempDir } from '../../support/tools.ts';
 import { authority } from '../client/call.ts';
 import { Cluster, type Engine } from '../cluster.ts';

@@ -11,7 +11,7 @@ import { KVService, LeaseService, PutRequest } from '#proto/etcd/rpc.ts';
 import { ElectionService } from '#proto/etcd/v3election.ts';
 import { inParallel } from '#services/shared/parallel.ts';
 import { startMember, type TestMember } from '../../support/cluster.ts';
-import { builtEtcd } from '../../support/etcd-versions.mjs';
+import { builtEtcd } from '../../support/etcd-versions.ts';
 import { inFull } from '../../support/full.ts';
 import { NOT_COMPARED } from '../support/compat.ts';
 import { AnyCaller } from './caller.ts';

@@ -10,7 +10,7 @@ import { KVService, LeaseService, PutRequest, RangeRequest } from '#proto/etcd/r
 import { hasOldEtcd } from '#remote/testing/etcd.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
+import { has } from '../../support/programs/find.ts';
 import { etcdctlAlone } from '../support/etcdctl.ts';
 import { startRestored } from '../support/restored.ts';
 import { AnyCaller } from './caller.ts';

@@ -9,7 +9,7 @@ import { HTTP_ROUTES } from '#proto/etcd/http.ts';
 import { ClusterService, KVService, PutRequest } from '#proto/etcd/rpc.ts';
 import { FaultLabService, FaultSet } from '#proto/raftdeck/inspect.ts';
 import { type ClusterOptions, TestCluster, type TestMember } from '../../support/cluster.ts';
-import { builtEtcd } from '../../support/etcd-versions.mjs';
+import { builtEtcd } from '../../support/etcd-versions.ts';
 import { inFull } from '../../support/full.ts';
 import { hasPostgres } from '../../support/postgres.ts';
 import { AnyCaller, type Method } from './caller.ts';

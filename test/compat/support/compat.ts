@@ -7,10 +7,10 @@ import {
   startMember,
   type TestMember,
 } from '../../support/cluster.ts';
-import { builtEtcd } from '../../support/etcd-versions.mjs';
+import { builtEtcd } from '../../support/etcd-versions.ts';
 import { inFull } from '../../support/full.ts';
 import { hasPostgres } from '../../support/postgres.ts';
-import { has, type ProgramName } from '../../support/programs/find.mjs';
+import { has, type ProgramName } from '../../support/programs/find.ts';
 
 /** Whether to compare with a real etcd. COMPAT_TARGETS=raftdeck skips it. */
 export const etcdWanted = wanted('etcd') && hasEtcd;

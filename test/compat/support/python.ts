@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { findProgram } from '../../support/programs/find.mjs';
+import { findProgram } from '../../support/programs/find.ts';
 
 const SCRIPT_TIMEOUT_MS = 60_000;
 

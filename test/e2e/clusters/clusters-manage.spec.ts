@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { TestClient } from '../../support/client.ts';
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
+import { has } from '../../support/programs/find.ts';
 import { expectAccessible } from '../a11y.ts';
 import {
   endpoints,

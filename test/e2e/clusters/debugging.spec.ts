@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { chromium } from '@playwright/test';
 import { startCluster } from '#hosts/testing/index.ts';
 import { inFull } from '../../support/full.ts';
-import { has, programPath } from '../../support/programs/find.mjs';
+import { has, programPath } from '../../support/programs/find.ts';
 import { expect, goTo, ownApp, screenshots, test, withNode } from '../fixtures.ts';
 import { CHROMIUM_ARGS } from '../hosts.ts';
 

@@ -5,7 +5,7 @@ import { freePorts } from '#base/testing/free-ports.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl, TestCluster, type TestMember } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
+import { has } from '../../support/programs/find.ts';
 import { expectAccessible, stumbles } from '../a11y.ts';
 import { addRemote, expect, goTo, ownApp, screenshots, test, withNode } from '../fixtures.ts';
 

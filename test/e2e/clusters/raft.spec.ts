@@ -2,7 +2,7 @@ import type { Page } from '@playwright/test';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl, TestCluster } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
+import { has } from '../../support/programs/find.ts';
 import {
   addRemote,
   endpoints,

@@ -1,5 +1,5 @@
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
+import { has } from '../../support/programs/find.ts';
 import { etcdctl } from '../../support/tools.ts';
 import { expectAccessible } from '../a11y.ts';
 import { endpoints, expect, goTo, healthy, inShell, screenshots, test } from '../fixtures.ts';

@@ -5,7 +5,7 @@ import { hasEtcd, hasOldEtcd } from '#remote/testing/etcd.ts';
 import { TestClient } from '../../support/client.ts';
 import { etcdctl, startMember, TestCluster, type TestMember } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
+import { has } from '../../support/programs/find.ts';
 import { expectAccessible, stumbles } from '../a11y.ts';
 import {
   addRemote,

@@ -1,5 +1,5 @@
 import { TestCluster } from '../../support/cluster.ts';
-import { builtEtcd } from '../../support/etcd-versions.mjs';
+import { builtEtcd } from '../../support/etcd-versions.ts';
 import { inFull } from '../../support/full.ts';
 import { expectAccessible } from '../a11y.ts';
 import { addRemote, expect, goTo, screenshots, test } from '../fixtures.ts';

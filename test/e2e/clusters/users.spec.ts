@@ -1,6 +1,6 @@
 import { connectToApp } from '#hosts/control/client.ts';
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
+import { has } from '../../support/programs/find.ts';
 import { etcdctl } from '../../support/tools.ts';
 import { expectAccessible } from '../a11y.ts';
 import { endpoints, expect, goTo, ownApp, screenshots, test } from '../fixtures.ts';

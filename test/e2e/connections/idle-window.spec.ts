@@ -9,7 +9,7 @@ import type { Page } from '@playwright/test';
 import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { ROOT, TestCluster, type TestMember } from '../../support/cluster.ts';
-import { builtEtcd } from '../../support/etcd-versions.mjs';
+import { builtEtcd } from '../../support/etcd-versions.ts';
 import { inFull } from '../../support/full.ts';
 import { MutualTls } from '../../support/mutual-tls.ts';
 import { expect, goTo, healthy, ownApp, sidebarViews, test } from '../fixtures.ts';

@@ -1,6 +1,6 @@
 import { storedObjects } from '#services/kubernetes-codec/testing/stored-objects.ts';
 import { inFull } from '../../support/full.ts';
-import { builtSqliteKine } from '../../support/kine.mjs';
+import { builtSqliteKine } from '../../support/kine.ts';
 import { TestKine } from '../../support/kine-server.ts';
 import { expect, goTo, healthy, screenshots, test } from '../fixtures.ts';
 

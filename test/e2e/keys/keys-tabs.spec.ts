@@ -1,7 +1,7 @@
 import type { Page } from '@playwright/test';
 import { etcdctl } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
+import { has } from '../../support/programs/find.ts';
 import { expectAccessible, stumbles } from '../a11y.ts';
 import { expect, goTo, ownApp, screenshots, test } from '../fixtures.ts';
 import { keepToasts } from '../holds.ts';

@@ -1,6 +1,6 @@
 import { etcdctl } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
+import { has } from '../../support/programs/find.ts';
 import { expect, goTo, healthy, runCode, screenshots, test } from '../fixtures.ts';
 
 test.describe('transactions', () => {

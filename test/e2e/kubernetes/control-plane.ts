@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { TestKubernetes } from '#remote/testing/kubernetes.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
-import { programPath } from '../../support/programs/find.mjs';
+import { programPath } from '../../support/programs/find.ts';
 
 /** Together, these exceed the size up to which the history is replayed. */
 const BALLAST = { objects: 210, bytes: 1_000_000 };

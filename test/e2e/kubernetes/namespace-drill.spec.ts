@@ -6,7 +6,7 @@ import { hasKubernetes } from '#remote/testing/kubernetes.ts';
 import type { Listed } from '#services/kubernetes/testing/cluster-content.ts';
 import { runScript } from '#services/kubernetes/testing/run-script.ts';
 import { inFull } from '../../support/full.ts';
-import { has } from '../../support/programs/find.mjs';
+import { has } from '../../support/programs/find.ts';
 import { expect, goTo, healthy, screenshots, test } from '../fixtures.ts';
 import { openInBrowser, serve } from '../hosts.ts';
 import { savedBy } from '../saved.ts';

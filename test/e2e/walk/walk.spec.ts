@@ -6,7 +6,7 @@ import { ANY_ENGINE, hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
 import { fillStore } from '#services/kubernetes/testing/fill-store.ts';
 import { startMember } from '../../support/cluster.ts';
-import { builtEtcd } from '../../support/etcd-versions.mjs';
+import { builtEtcd } from '../../support/etcd-versions.ts';
 import { inFull } from '../../support/full.ts';
 import { openCompany } from '../company.ts';
 import { test as base, endpoints, expect, healthy, ownApp, sidebarViews } from '../fixtures.ts';

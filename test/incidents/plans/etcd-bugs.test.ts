@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { inFull } from '../../support/full.ts';
-import { programPath } from '../../support/programs/find.mjs';
+import { programPath } from '../../support/programs/find.ts';
 import { PROGRAMS, Upgrader } from './upgrader.ts';
 
 test.runIf(PROGRAMS['3.4'])('promotes with authentication only at the leader', inFull, async () => {

@@ -4,7 +4,7 @@ import { until } from '#base/testing/wait.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { hasSshd } from '#remote/testing/sshd.ts';
 import { addLearner, type TestMember } from '../../support/cluster.ts';
-import { builtEtcdutl } from '../../support/etcd-versions.mjs';
+import { builtEtcdutl } from '../../support/etcd-versions.ts';
 import { inFull } from '../../support/full.ts';
 import { MIB } from '../incidents.ts';
 import { onAll } from '../name-causes.ts';

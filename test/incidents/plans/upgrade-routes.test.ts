@@ -5,7 +5,7 @@ import { httpProxy } from '#remote/testing/proxies.ts';
 import { hasSshd } from '#remote/testing/sshd.ts';
 import { Cable } from '#services/testing/cable.ts';
 import { TestCluster } from '../../support/cluster.ts';
-import { builtEtcd } from '../../support/etcd-versions.mjs';
+import { builtEtcd } from '../../support/etcd-versions.ts';
 import { inFull } from '../../support/full.ts';
 import { MutualTls, toHttps } from '../../support/mutual-tls.ts';
 import { Shell } from './shell.ts';

@@ -1,6 +1,6 @@
 /** An operator who takes the printed steps of an upgrade on real etcd. Versions and flags come from the printed text. */
 import { expect, onTestFinished } from 'vitest';
-import { builtEtcd, builtEtcdutl } from '../../support/etcd-versions.mjs';
+import { builtEtcd, builtEtcdutl } from '../../support/etcd-versions.ts';
 import { ETCD, Lab, type Member } from '../startup/lab.ts';
 import { Shell } from './shell.ts';
 

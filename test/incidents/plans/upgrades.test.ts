@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { UPGRADES } from '#remote/etcd-facts.ts';
 import { inFull } from '../../support/full.ts';
-import { programPath } from '../../support/programs/find.mjs';
+import { programPath } from '../../support/programs/find.ts';
 import { issue, replacePeerAuthority, withCertificates } from '../certificates.ts';
 import type { Member } from '../startup/lab.ts';
 import { Shell } from './shell.ts';

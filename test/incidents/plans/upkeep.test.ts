@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { WatchRequest } from '#proto/etcd/rpc.ts';
-import { builtEtcd } from '../../support/etcd-versions.mjs';
+import { builtEtcd } from '../../support/etcd-versions.ts';
 import { inFull } from '../../support/full.ts';
 import { folder } from '../incidents.ts';
 import { canDelaySyncs, ETCD_3_7, Scene } from '../scene.ts';

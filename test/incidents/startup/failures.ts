@@ -12,7 +12,7 @@ import {
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { passes, until } from '#base/testing/wait.ts';
-import { has, programPath } from '../../support/programs/find.mjs';
+import { has, programPath } from '../../support/programs/find.ts';
 import { canDelaySyncs } from '../scene.ts';
 import { type Failure, PEER_REPORT } from './failure.ts';
 import { ETCD, type Lab, type Member, type Series } from './lab.ts';

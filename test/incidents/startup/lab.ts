@@ -4,7 +4,7 @@ import { freePorts } from '#base/testing/free-ports.ts';
 import { passes, until } from '#base/testing/wait.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { type Command, TestServer } from '#remote/testing/server.ts';
-import { builtEtcd, installedEtcd } from '../../support/etcd-versions.mjs';
+import { builtEtcd, installedEtcd } from '../../support/etcd-versions.ts';
 import { removeDir, tempDir, url } from '../../support/tools.ts';
 
 const REPORTED_LOG_CHARS = 4_000;

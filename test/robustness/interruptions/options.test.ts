@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { has } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.ts';
 import { ROOT } from '#test/support/tools.ts';
 import { parseOptions, toCommand } from './options.ts';
 

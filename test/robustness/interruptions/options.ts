@@ -127,10 +127,10 @@ function findTarget(app: string, serverName: string): Target {
   if (!existsSync(join(app, 'dist/main/cli/cli.js'))) {
     throw new Error(`${app} is not a built checkout; run npm run build:main there`);
   }
-  if (!canRestore()) throw new Error('etcdctl is missing; run node test/support/prepare.mjs');
+  if (!canRestore()) throw new Error('etcdctl is missing; run node test/support/prepare.ts');
   const server = findServer(serverName);
   if (server !== null) return { app, server };
   throw new Error(
-    `there is no etcd ${serverName}; to build it, run node test/support/etcd-versions.mjs`,
+    `there is no etcd ${serverName}; to build it, run node test/support/etcd-versions.ts`,
   );
 }

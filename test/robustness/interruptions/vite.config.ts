@@ -8,7 +8,7 @@ export default mergeConfig(
       ssr: 'test/robustness/interruptions/main.ts',
       outDir: 'dist/interruptions',
       // Inside the bundle, this script would take itself for the program that was started.
-      rolldownOptions: { external: ['#test/support/etcd-versions.mjs'] },
+      rolldownOptions: { external: ['#test/support/etcd-versions.ts'] },
     },
   }),
 );

@@ -1,6 +1,6 @@
 import { ETCD_RELEASE } from '#base/etcd-release.ts';
 import type { ClusterOptions } from '../../support/cluster.ts';
-import { builtEtcd } from '../../support/etcd-versions.mjs';
+import { builtEtcd } from '../../support/etcd-versions.ts';
 
 const etcd = builtEtcd(ETCD_RELEASE);
 

@@ -21,7 +21,7 @@ describe.skipIf(process.platform === 'win32')('the test set-up', () => {
 
   function prepare(args: string[], variables: NodeJS.ProcessEnv = {}) {
     const env = { HOME: home, PATH: join(home, 'bin'), ...variables };
-    const script = join(ROOT, 'test/support/prepare.mjs');
+    const script = join(ROOT, 'test/support/prepare.ts');
     return spawnSync(process.execPath, [script, ...args], { env, encoding: 'utf8' });
   }
 

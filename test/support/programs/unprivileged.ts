@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { type ProgramName, programPath } from './find.mjs';
+import { type ProgramName, programPath } from './find.ts';
 
 /** Not `nobody`, which sshd rejects where systemd defines that user. */
 const NAME = 'daemon';

@@ -5,7 +5,7 @@ import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { has } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { runInProcess } from '../testing/in-process.ts';
 

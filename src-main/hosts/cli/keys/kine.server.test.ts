@@ -11,10 +11,10 @@ import { storedObjects } from '#services/kubernetes-codec/testing/stored-objects
 import { bytes, openApp, TestClient, text } from '#services/testing/client.ts';
 import { startMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { builtSqliteKine } from '#test/support/kine.mjs';
+import { builtSqliteKine } from '#test/support/kine.ts';
 import { TestKine } from '#test/support/kine-server.ts';
 import { TestPostgres } from '#test/support/postgres.ts';
-import { has, programPath } from '#test/support/programs/find.mjs';
+import { has, programPath } from '#test/support/programs/find.ts';
 import { removeDir, tempDir } from '#test/support/tools.ts';
 import { type CommandResult, runInProcess } from '../testing/in-process.ts';
 

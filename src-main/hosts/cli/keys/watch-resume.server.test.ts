@@ -10,11 +10,11 @@ import * as replayGuard from '#services/keys/revisions/replay-guard.ts';
 import { Cable } from '#services/testing/cable.ts';
 import { BacklogGuard } from '#services/watch/backlog-guard.ts';
 import { type ClusterOptions, removeDir, TestCluster, tempDir } from '#test/support/cluster.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
-import { builtSqliteKine } from '#test/support/kine.mjs';
+import { builtSqliteKine } from '#test/support/kine.ts';
 import { TestKine } from '#test/support/kine-server.ts';
-import { programPath } from '#test/support/programs/find.mjs';
+import { programPath } from '#test/support/programs/find.ts';
 import { run } from '../main.ts';
 import { signalForLaterCommands } from '../testing/signal.ts';
 

@@ -8,7 +8,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { makeCertificate } from '#certificates/certificate.ts';
 import { hasConsul, TestConsul } from '#test/support/consul.ts';
 import { inFull } from '#test/support/full.ts';
-import { programPath } from '#test/support/programs/find.mjs';
+import { programPath } from '#test/support/programs/find.ts';
 import { removeDir, tempDir } from '#test/support/tools.ts';
 import { hasZooKeeper, TestZooKeeper, type ZooKeeperServer } from '#test/support/zookeeper.ts';
 import { runInProcess } from '../testing/in-process.ts';

@@ -1,7 +1,7 @@
 /** Runs `raftdeck` and etcdctl with the same flags and variables, so that tests can compare them. */
 import { execFile } from 'node:child_process';
 import { vi } from 'vitest';
-import { programPath } from '#test/support/programs/find.mjs';
+import { programPath } from '#test/support/programs/find.ts';
 import { type CommandResult, runInProcess } from './in-process.ts';
 
 export type Variables = Record<string, string>;

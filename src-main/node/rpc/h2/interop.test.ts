@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { Metadata } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
-import { has, programPath } from '#test/support/programs/find.mjs';
+import { has, programPath } from '#test/support/programs/find.ts';
 import { bidi, unary } from '../service.ts';
 import { RpcError, RpcStatus } from '../status.ts';
 import { Chat, chat, Say, say, serve, stopAll } from '../testing/harness.ts';

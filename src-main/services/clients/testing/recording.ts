@@ -5,7 +5,7 @@ import { until } from '#base/testing/wait.ts';
 import { reasonText } from '#common/clients/wording.ts';
 import type { RequestFilter } from '#contract/clients/clients.ts';
 import type { RequestRow } from '#contract/clients/rows.ts';
-import { programPath } from '#test/support/programs/find.mjs';
+import { programPath } from '#test/support/programs/find.ts';
 import type { TestClient } from '../../testing/client.ts';
 
 export function etcdctl(endpoint: string, ...args: string[]): Promise<string> {

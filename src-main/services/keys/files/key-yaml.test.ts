@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
-import { findProgram } from '#test/support/programs/find.mjs';
+import { findProgram } from '#test/support/programs/find.ts';
 import { toYaml } from './key-yaml.ts';
 
 /** Strings that have a special meaning in some version of YAML. */

@@ -1,7 +1,7 @@
 // @module-tag integration
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { findProgram } from '#test/support/programs/find.mjs';
+import { findProgram } from '#test/support/programs/find.ts';
 import { readEnv } from './read-env.ts';
 import { isFormula } from './read-table.ts';
 import { keyWriter } from './write-keys.ts';

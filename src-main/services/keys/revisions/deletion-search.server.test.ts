@@ -8,7 +8,7 @@ import { parseEndpoint } from '#remote/endpoint.ts';
 import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
 import { TestFront } from '#remote/testing/front.ts';
 import { startMember } from '#test/support/cluster.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
 import { inParallel } from '../../shared/parallel.ts';
 import { replayDeletions } from './deletion-search.ts';

@@ -6,7 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import type { Shell } from '#common/shell/command.ts';
 import type { CommandResult } from '#hosts/cli/testing/in-process.ts';
 import type { TestKubernetes } from '#remote/testing/kubernetes.ts';
-import { findProgram, programPath } from '#test/support/programs/find.mjs';
+import { findProgram, programPath } from '#test/support/programs/find.ts';
 
 const SHELL_ARGS = {
   bash: ['--norc'],

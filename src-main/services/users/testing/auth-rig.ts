@@ -13,7 +13,7 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
 import type { Command } from '#remote/testing/server.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { builtEtcd } from '#test/support/etcd-versions.mjs';
+import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
 import { NODE_MAIN } from '#test/support/tools.ts';
 import type { App } from '../../app/app.ts';

@@ -7,9 +7,9 @@ import { ETCD_RELEASE } from '#base/etcd-release.ts';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { etcdctlAlone } from '#test/compat/support/etcdctl.ts';
 import { type ClusterOptions, TestCluster } from '#test/support/cluster.ts';
-import { etcdVersions } from '#test/support/etcd-versions.mjs';
+import { etcdVersions } from '#test/support/etcd-versions.ts';
 import { MutualTls, type TlsClient } from '#test/support/mutual-tls.ts';
-import { has } from '#test/support/programs/find.mjs';
+import { has } from '#test/support/programs/find.ts';
 import { ROOT_USER, Witness } from './witness.ts';
 
 /** The series of the etcd release that our node reports, such as 3.7. */

@@ -1,1 +1,0 @@
-export function isBuilt(root: string, stamp: string): boolean;

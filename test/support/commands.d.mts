@@ -1,2 +1,0 @@
-export const root: string;
-export function toolPath(name: 'biome' | 'buf' | 'playwright' | 'vitest'): string;

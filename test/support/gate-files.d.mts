@@ -1,2 +1,0 @@
-export const SLOW_PROPERTIES: string[];
-export function mayNeedPrograms(source: string): boolean;

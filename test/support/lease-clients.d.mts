@@ -1,3 +1,0 @@
-export function goHolder(): string[] | undefined;
-export function goInformer(): string | undefined;
-export function javaHolder(): string[] | undefined;

@@ -1,2 +1,0 @@
-export function inCache(...parts: string[]): string;
-export function expand(pattern: string): string[];

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Splits the commands that the UI shows with bash, and parses them with the real CLI. */
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';

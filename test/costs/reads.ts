@@ -256,7 +256,6 @@ export const READS: Read[] = [
   stream('storage.sampleWrites', { durationMs: 500 }),
   stream('storage.scanUsage', { prefix: ALL }),
   stream('storage.snapshot', {}),
-  stream('storage.space', { prefix: ALL }),
   call('storage.timeline', {}),
   call('storage.usage', { prefix: ALL, order: 'bytes', limit: 10 }),
   call('storage.usagePlan', { prefix: ALL }),

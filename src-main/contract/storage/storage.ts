@@ -174,13 +174,6 @@ export const STORAGE_STREAMS = {
     cost: 'constant',
     needs: 'watch',
   },
-  /** Measures only the current values below a prefix, page by page. Closing the stream cancels the scan. */
-  'storage.space': {
-    input: inCluster({ prefix: keyBytes }),
-    output: gives<SpaceReport>(),
-    effect: 'read',
-    cost: 'store',
-  },
   /**
    * Compacts to a revision, defragments the named members, the leader last, and disarms the NOSPACE alarm. `insist` and
    * `requiresAll` are as in the calls for those steps. Closing the stream stops it after the current step.
@@ -262,34 +255,6 @@ export interface MemberHash {
   error: string | null;
   /** Why there is no hash although nothing failed. */
   missing?: 'notStarted' | 'notReached' | 'learner' | 'empty';
-}
-
-/** The keys that share the next path segment, or a single key that ends at this level. */
-export interface SpaceGroup {
-  /** The prefix including the slash, or the complete key. */
-  key: Uint8Array;
-  isFolder: boolean;
-  keys: number;
-  /** The size of the keys and their current values. */
-  bytes: number;
-  /** The number of writes to these keys since they were created. */
-  writes: number;
-}
-
-export interface SpaceReport {
-  /** Largest first, limited in number. */
-  groups: SpaceGroup[];
-  /** The totals of the groups that are not listed. */
-  others: { groups: number; keys: number; bytes: number; writes: number };
-  keys: number;
-  bytes: number;
-  writes: number;
-  /** The number of keys below the prefix, for showing progress. */
-  totalKeys: number;
-  revision: number;
-  /** A compaction happened during the scan, so later pages come from a newer revision. */
-  isMixed: boolean;
-  isDone: boolean;
 }
 
 /** The state of a cluster just before a member sent a snapshot. IDs are in hex. */

@@ -1,13 +1,11 @@
 import type { RevisionAt } from '#contract/storage/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
 import { isCompactedByKubernetes } from './kubernetes-compaction.ts';
 import { planReclaim, reclaim } from './reclaim.ts';
 import { openSnapshot, sizeOfSnapshotItem } from './snapshot-download.ts';
-import { scanSpace } from './space-scan.ts';
 import type { StorageInspector } from './storage.ts';
 import { compactionEffect, compareHashes } from './storage-checks.ts';
 
@@ -57,13 +55,6 @@ export function storageHandlers(
         open: (input, sink) => {
           const { writes } = cluster(input).storage;
           return pausable(sink, (signal) => writes.sample(input.durationMs, signal));
-        },
-      },
-      'storage.space': {
-        mode: 'latest',
-        open: ({ clusterId, prefix }, sink) => {
-          const etcd = readerOf(cluster({ clusterId }));
-          return pausable(sink, (signal) => scanSpace(etcd, prefix, signal));
         },
       },
       'storage.reclaim': {

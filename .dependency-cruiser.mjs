@@ -3,7 +3,13 @@
 const main = (...paths) => paths.map((path) => `src-main/${path}`);
 const renderer = (...paths) => paths.map((path) => `src-renderer/${path}`);
 
-const ANYWHERE = main('messages/', 'base/message.ts', 'base/yaml-keys.ts', 'postgres/');
+const ANYWHERE = main(
+  'messages/',
+  'base/message.ts',
+  'base/text-encoding.ts',
+  'base/yaml-keys.ts',
+  'postgres/',
+);
 const COMMON = main('common/', 'contract/');
 const NODE = main('node/', 'base/', 'proto/');
 const HOST = main('hosts/', 'services/', 'supervisor/', 'common/', 'contract/', 'base/');

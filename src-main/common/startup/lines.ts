@@ -1,7 +1,7 @@
 /** Turns the bytes of a log into lines, in bounded memory. */
 import { Gunzip } from 'fflate';
+import { markedEncoding } from '#base/text-encoding.ts';
 import { formatOf, HEAD_BYTES } from '../snapshots/formats.ts';
-import { utf16LabelOf } from '../values/encodings.ts';
 
 /** The rest of a longer line is skipped. etcd's longest useful line lists its configuration, in about 3,000. */
 export const MAX_LINE_CHARS = 16_384;
@@ -91,7 +91,8 @@ function textSink(head: Uint8Array, onLine: (line: string) => void, result: Read
   const isJournal = String.fromCharCode(...head.subarray(0, 8)) === JOURNAL_SIGNATURE;
   result.foreignFormat = isJournal ? 'journal' : formatOf(head);
   if (result.foreignFormat !== null) return { write: () => false, end: () => {} };
-  const decoder = new TextDecoder(utf16LabelOf(head) ?? 'utf-8');
+  // A damaged log is still worth reading, so invalid bytes are replaced.
+  const decoder = new TextDecoder(markedEncoding(head) ?? 'utf-8');
   const splitter = new LineSplitter((line) => {
     if (line.length > MAX_LINE_CHARS) result.longLines++;
     onLine(line.slice(0, MAX_LINE_CHARS));
@@ -122,7 +123,7 @@ class LineSplitter {
   }
 
   add(piece: string): void {
-    // A power failure leaves runs of zero bytes in a log. Without them, UTF-16 is readable even if it has no BOM.
+    // A power failure leaves runs of zero bytes in a log.
     let text = piece.includes('\0') ? piece.replace(/\0+/g, '') : piece;
     if (text === '') return;
     if (this.#endedWithReturn) text = text.replace(/^\r?\n/, '');

@@ -1,11 +1,8 @@
-// Detects how text is encoded in a value, for the viewer, previews, searches and filters alike.
+// Decides whether a value is text, for the viewer, previews, searches and filters alike.
+import { markedEncoding } from '#base/text-encoding.ts';
 import { fromBase64 } from '../bytes.ts';
 import { utf8Decode } from '../escapes.ts';
 
-export type LegacyEncoding = 'gbk' | 'latin1' | 'utf16';
-
-/** Shorter values cannot be distinguished from binary numbers. */
-const MIN_LEGACY_BYTES = 4;
 /** Shorter texts are never treated as base64. */
 export const MIN_BASE64_CHARS = 16;
 
@@ -24,68 +21,17 @@ export function plainTextOf(bytes: Uint8Array): string | null {
   return hasControl(bytes) ? null : utf8Decode(bytes);
 }
 
-/** Returns the text of a value in its most likely encoding, or null if it is not text. */
+/** Returns the text of a value in UTF-8 or in the encoding that its byte order mark states, and otherwise null. */
 export function textOf(value: Uint8Array): string | null {
-  const text = plainTextOf(value);
-  if (text !== null) return text;
-  const [encoding] = legacyEncodingsOf(value);
-  return encoding === undefined ? null : decodeLegacy(value, encoding);
+  const marked = markedEncoding(value);
+  return plainTextOf(value) ?? (marked === null ? null : textIn(value, marked));
 }
 
-/**
- * Returns the plausible encodings of a value that is not UTF-8, the most likely one first. Almost any Latin-1 text is
- * also valid GBK, so GBK comes first only if all its characters are in the common range, where both bytes are high.
- */
-export function legacyEncodingsOf(value: Uint8Array): LegacyEncoding[] {
-  if (value.length < MIN_LEGACY_BYTES) return [];
-  if (isUtf16(value)) return ['utf16'];
-  if (hasControl(value)) return [];
-  const latin1: LegacyEncoding[] = isLatin1(value) ? ['latin1'] : [];
-  const counts = countGbk(value);
-  if (counts === null || counts.common <= counts.rare) return latin1;
-  return counts.rare === 0 ? ['gbk', ...latin1] : [...latin1, 'gbk'];
-}
-
-/** UTF-16 is recognised only by its byte order mark. */
-export function utf16LabelOf([first, second]: Uint8Array): string | null {
-  if (first === 0xff && second === 0xfe) return 'utf-16le';
-  return first === 0xfe && second === 0xff ? 'utf-16be' : null;
-}
-
-function isUtf16(value: Uint8Array): boolean {
-  if (value.length % 2 !== 0 || utf16LabelOf(value) === null) return false;
-  const text = decodeLegacy(value, 'utf16');
-  return text !== null && !/[\ufffd\p{Cc}]/u.test(text.replace(/[\t\r\n]/g, ''));
-}
-
-function isLatin1(value: Uint8Array): boolean {
-  let high = 0;
-  for (const byte of value) {
-    if (byte < 0x80) continue;
-    if (byte < 0xa0) return false;
-    high++;
-  }
-  return high > 0 && high < value.length - high;
-}
-
-/** Counts the two-byte characters inside and outside the common range. Returns null if the bytes are not GBK. */
-function countGbk(value: Uint8Array): { common: number; rare: number } | null {
-  const counts = { common: 0, rare: 0 };
-  for (let at = 0; at < value.length; at++) {
-    const lead = value[at] ?? 0;
-    if (lead < 0x80) continue;
-    const trail = value[++at] ?? 0;
-    if (lead === 0x80 || lead === 0xff || trail < 0x40 || trail === 0xff) return null;
-    counts[lead > 0xa0 && lead < 0xf8 && trail > 0xa0 ? 'common' : 'rare']++;
-  }
-  return counts;
-}
-
-/** Returns null if the runtime was built without this encoding. */
-export function decodeLegacy(value: Uint8Array, encoding: LegacyEncoding): string | null {
-  const label = encoding === 'utf16' ? (utf16LabelOf(value) ?? 'utf-16le') : encoding;
+/** Returns the text of a value in one encoding, or null if it is invalid or has control characters there. */
+export function textIn(value: Uint8Array, encoding: string): string | null {
   try {
-    return new TextDecoder(label).decode(value);
+    const text = new TextDecoder(encoding, { fatal: true }).decode(value);
+    return /(?![\t\r\n])\p{Cc}/u.test(text) ? null : text;
   } catch {
     return null;
   }

@@ -43,14 +43,23 @@ it.each([
 it.each([
   [Buffer.from(String.raw`{"city": "\u5317\u4eac"}`), '{"city": "北京"}'],
   [Buffer.from(`["${'\\u5317'.repeat(900)}"]`), `["${'北'.repeat(158)}`],
-  [Buffer.from(`61${'b1b1'.repeat(2_000)}`, 'hex'), `a${'北'.repeat(159)}`],
-  [Buffer.from('Grüße aus Köln', 'latin1'), 'Grüße aus Köln'],
   [Buffer.from('\ufeffhost=db1', 'utf16le'), 'host=db1'],
   [Buffer.from(String.raw`C:\new\u5317`), String.raw`C:\new\u5317`],
 ])('previews the readable text of case %#', (value, text) => expect(shown('/k', value)).toBe(text));
 
+it.each([
+  ['GBK', '636974793db1b1bea9'],
+  ['Latin-1', '4772f6df65'],
+  ['Windows-1251', 'cff0e8e2e5f2'],
+  ['an IPv4 address', 'c0a8c8c9'],
+])('does not guess a text for %s', (_, hex) => {
+  const preview = plainPreview(Buffer.from('/k'), Buffer.from(hex, 'hex'));
+  expect(preview).toEqual({ kind: 'binary', label: '', text: '' });
+});
+
 it('masks a credential in another encoding, or beside binary data', () => {
   expect(shown('/k', Buffer.from('\ufeffpassword=hunter2', 'utf16le'))).toBe('');
+  expect(isMaskedInLists(Buffer.from('/k'), Buffer.from('password=Größe1', 'latin1'))).toBe(true);
   const isMasked = (value: string) => isMaskedInLists(Buffer.from('/k'), Buffer.from(value));
   expect(['\0password=hunter2', '\0host=db1'].map(isMasked)).toEqual([true, false]);
 });

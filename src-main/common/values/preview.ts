@@ -2,7 +2,7 @@
 
 import type { ValuePreview } from '#contract/values/preview.ts';
 import { mayBeCredential } from './credentials.ts';
-import { decodeLegacy, legacyEncodingsOf, plainTextOf } from './encodings.ts';
+import { plainTextOf, textOf } from './encodings.ts';
 import { withoutEscapes } from './json-strings.ts';
 import { isSensitive } from './sensitive.ts';
 
@@ -43,10 +43,8 @@ export function textPreview(key: Uint8Array, text: string, label = ''): ValuePre
 }
 
 function readableStart(value: Uint8Array): string | null {
-  const text = plainTextOf(wholeCharacters(value, READ_BYTES));
-  if (text !== null) return text;
-  const [encoding] = legacyEncodingsOf(value);
-  if (encoding !== undefined) return decodeLegacy(value.subarray(0, READ_BYTES), encoding);
+  const text = plainTextOf(wholeCharacters(value, READ_BYTES)) ?? textOf(value);
+  if (text !== null) return text.slice(0, READ_BYTES);
   // Binary data may follow a text header.
   return plainTextOf(wholeCharacters(value, PREVIEW_LENGTH));
 }

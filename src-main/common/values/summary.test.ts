@@ -470,6 +470,13 @@ it('reports a value that no key decrypts as encrypted', async () => {
 });
 
 const binary = (text: string) => Buffer.from(text, 'latin1');
+
+it('does not guess an encoding for values that are not UTF-8', async () => {
+  const version = (text: string) => ({ key: Buffer.from('/a'), value: binary(text), decoder });
+  const summary = await summarize(version('Gr\xf6\xdfe'), version('\xc0\xa8\xc8\xc9'));
+  expect(summary).toMatchObject({ left: null, right: null });
+});
+
 const passwordEntry = (value: string) => binary(`\x1a\x0d\x0a\x08password\x12\x01${value}`);
 const packedSecret = (data: string) => gzipSync(`{"kind":"Secret","data":{"a":"${data}"}}`);
 

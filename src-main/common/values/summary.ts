@@ -163,7 +163,7 @@ function summarizeContents(
 
 /** A program that reads one of these cannot read another, even if the text is the same. */
 function encodingOf({ value, stored, source }: Content): string {
-  const text = plainTextOf(value) === null ? 'legacy' : 'utf8';
+  const text = plainTextOf(value) === null ? 'utf16' : 'utf8';
   return `${packingOf(stored)} ${source === null ? 'binary' : text}`;
 }
 

@@ -13,6 +13,7 @@ import {
   type Scalar,
   type YAMLMap,
 } from 'yaml';
+import { decodeText } from '#base/text-encoding.ts';
 
 type YamlScalar = string | null;
 
@@ -33,7 +34,7 @@ const GO_INTEGER = /^([-+]?)(0[xX][\da-fA-F]+|0[bB][01]+|0[oO]?[0-7]+|0|[1-9]\d*
 /** Returns the top-level entries. Throws an error that names the line. */
 export function readYaml(bytes: Buffer): YamlEntries {
   const lines = new LineCounter();
-  const [document] = parseAllDocuments(decode(bytes), {
+  const [document] = parseAllDocuments(decodeText(bytes), {
     schema: 'failsafe',
     resolveKnownTags: false,
     merge: false,
@@ -49,14 +50,6 @@ export function readYaml(bytes: Buffer): YamlEntries {
   const root = new Reader(document, lines).valueOf(document.contents) ?? new Map();
   if (root instanceof Map) return root;
   throw new Error('the file must contain settings of the form "name: value"');
-}
-
-/** Windows PowerShell writes UTF-16 with a byte order mark. */
-function decode(bytes: Buffer): string {
-  const mark = bytes.toString('hex', 0, 2);
-  if (mark === 'fffe') return bytes.toString('utf16le', 2);
-  if (mark === 'feff') return Buffer.from(bytes).swap16().toString('utf16le', 2);
-  return new TextDecoder().decode(bytes);
 }
 
 class Reader {

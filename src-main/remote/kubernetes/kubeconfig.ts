@@ -6,6 +6,7 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import { errorMessage } from '#base/errors.ts';
+import { decodeText } from '#base/text-encoding.ts';
 import { tunnelMessage } from '#messages/tunnels.ts';
 import { kubeError } from './errors.ts';
 
@@ -169,10 +170,8 @@ export class Kubeconfig {
 
 /** kubectl takes UTF-16, merge keys and repeated keys, and ignores further documents. */
 function firstDocument(bytes: Buffer): unknown {
-  const bom = bytes.toString('hex', 0, 2);
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bom] ?? 'utf-8';
   const options = { merge: true, uniqueKeys: false, prettyErrors: true };
-  const [document] = parseAllDocuments(new TextDecoder(encoding).decode(bytes), options);
+  const [document] = parseAllDocuments(decodeText(bytes), options);
   const [error] = document?.errors ?? [];
   // The rest of the message quotes the file, which contains secrets.
   if (error !== undefined) throw new Error(error.message.split(/:?\n/)[0]);

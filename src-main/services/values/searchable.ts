@@ -2,13 +2,7 @@
 import { unzipSync } from 'node:zlib';
 import { startsWith } from '#base/bytes.ts';
 import { printBinary } from '#common/values/binary-text.ts';
-import {
-  base64ContentOf,
-  decodeLegacy,
-  legacyEncodingsOf,
-  plainTextOf,
-  textOf,
-} from '#common/values/encodings.ts';
+import { base64ContentOf, plainTextOf, textOf } from '#common/values/encodings.ts';
 import { unescapedSpellings } from '#common/values/json-strings.ts';
 import { MAX_LAYERS, MAX_UNPACKED_BYTES, packingOf } from '#common/values/packing.ts';
 import { isSensitive } from '#common/values/sensitive.ts';
@@ -97,10 +91,8 @@ export class PageReader {
 }
 
 function readBinary(value: Uint8Array): Searchable {
-  const legacy = legacyEncodingsOf(value).map((encoding) => decodeLegacy(value, encoding));
-  const readings = [...legacy, printBinary(value)?.text ?? null]
+  const readings = [textOf(value), printBinary(value)?.text ?? null]
     .flatMap((text) => (text === null ? [] : [...unescapedSpellings(text), text]))
     .concat(unescapedSpellings(new TextDecoder().decode(value)));
-  const gap = legacy.includes(null) ? 'undecoded' : null;
-  return { bytes: value, readings: readings.map(toBytes), gap };
+  return { bytes: value, readings: readings.map(toBytes), gap: null };
 }

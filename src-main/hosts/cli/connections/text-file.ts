@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { decodeText } from '#base/text-encoding.ts';
 import { readAtMost } from '../read-input.ts';
 
 /** More than any valid input, so that a wrong file fails quickly. */
@@ -13,6 +14,9 @@ export async function readTextFile(file: string): Promise<string> {
     if (error instanceof CodedError) throw error;
     throw new CodedError('FileUnreadable', errorMessage(error));
   });
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
-  return new TextDecoder(encoding).decode(bytes);
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    throw new CodedError('FileUnreadable', `cannot read ${name}: ${errorMessage(error)}`);
+  }
 }

@@ -220,10 +220,13 @@ describe('raftdeck keys', () => {
     await expect(items.next()).rejects.toThrow('compacted its history during the export');
   });
 
-  it.each(['--values', '--decode=yaml'])('search %s finds escaped and GBK text', async (flag) => {
-    await put('/city/python', Buffer.from(String.raw`{"city": "\u5317\u4eac"}`));
-    await put('/city/gbk', Buffer.from('636974793db1b1bea9', 'hex'));
-    const lines = ['/city/gbk: city=北京', '/city/python: {"city": "北京"}', ''];
-    expect(await stdout('search', '北京', '/city/', flag)).toBe(lines.join('\n'));
-  });
+  it.each(['--values', '--decode=yaml'])(
+    'search %s finds escaped text, but guesses no encoding',
+    async (flag) => {
+      await put('/city/python', Buffer.from(String.raw`{"city": "\u5317\u4eac"}`));
+      await put('/city/gbk', Buffer.from('636974793db1b1bea9', 'hex'));
+      const lines = ['/city/python: {"city": "北京"}', ''];
+      expect(await stdout('search', '北京', '/city/', flag)).toBe(lines.join('\n'));
+    },
+  );
 });

@@ -3,7 +3,6 @@ import { deflateSync, gzipSync } from 'node:zlib';
 import { encode } from '@msgpack/msgpack';
 
 const PYTHON = String.raw`{"city": "\u5317\u4eac", "owner": "M\u00fcller"}`;
-const GBK = Buffer.from('636974793db1b1bea9', 'hex');
 
 /** The name of a case, its value, and a text that a person reads in it. */
 export const SPELLINGS: readonly (readonly [string, Buffer, string])[] = [
@@ -18,14 +17,10 @@ export const SPELLINGS: readonly (readonly [string, Buffer, string])[] = [
   ['nested-twice', Buffer.from(JSON.stringify([JSON.stringify({ config: PYTHON })])), '北京'],
   ['json-lines', Buffer.from(`${PYTHON}\n${PYTHON}`), '北京'],
   ['properties', Buffer.from(String.raw`city=\u5317\u4eac`), 'city=北京'],
-  ['gbk', GBK, '北京'],
-  ['rare-gbk', Buffer.from('d6ece946bbf9', 'hex'), '朱镕基'],
-  ['latin1', Buffer.from('owner=Müller', 'latin1'), 'Müller'],
-  ['latin1-like-gbk', Buffer.from('Größe=10', 'latin1'), 'Größe'],
   ['utf16le', Buffer.from('\ufeffhost=db1', 'utf16le'), 'host=db1'],
   ['utf16be', Buffer.from('\ufeffhost=北京', 'utf16le').swap16(), 'host=北京'],
   ['gzip', gzipSync(PYTHON), '北京'],
-  ['zlib-gbk', deflateSync(GBK), '北京'],
+  ['zlib', deflateSync(PYTHON), '北京'],
   ['gzip-twice', gzipSync(gzipSync(PYTHON)), '北京'],
   ['base64', Buffer.from(btoa(PYTHON)), '北京'],
   ['base64-gzip', Buffer.from(gzipSync(PYTHON).toString('base64')), '北京'],

@@ -1,9 +1,4 @@
-import {
-  base64ContentOf,
-  type LegacyEncoding,
-  legacyEncodingsOf,
-  plainTextOf,
-} from '#common/values/encodings.ts';
+import { base64ContentOf, plainTextOf, textIn, textOf } from '#common/values/encodings.ts';
 import { messagePackText } from '#common/values/message-pack.ts';
 import { type Packing, packingOf } from '#common/values/packing.ts';
 import { looksLikeMessage } from '#common/values/wire.ts';
@@ -16,6 +11,16 @@ export function isDecodedKind(kind: ViewKind): kind is DecodedKind {
   return kind === 'kubernetes' || kind === 'message';
 }
 
+/** The encodings that only the user selects, because many binary values are also valid in them. */
+const CHOSEN_ENCODINGS = ['gbk', 'latin1'] as const;
+
+/** Text that is not UTF-8. `utf16` needs a byte order mark. */
+type EncodedKind = (typeof CHOSEN_ENCODINGS)[number] | 'utf16';
+
+export function isEncodedKind(kind: ViewKind): kind is EncodedKind {
+  return kind === 'utf16' || CHOSEN_ENCODINGS.some((encoding) => encoding === kind);
+}
+
 /** The formats in which a value can be shown. */
 export type ViewKind =
   | 'json'
@@ -25,7 +30,7 @@ export type ViewKind =
   | DecodedKind
   | 'protobuf'
   | 'msgpack'
-  | LegacyEncoding
+  | EncodedKind
   | 'unpacked'
   | 'decoded'
   | 'hex'
@@ -75,8 +80,9 @@ function binaryKinds(value: Uint8Array, packing: Packing | null): ViewKind[] {
   if (packing !== null) kinds.push('unpacked');
   else if (messagePackText(value) !== null) kinds.push('msgpack');
   else if (looksLikeMessage(value)) kinds.push('protobuf');
-  if (packing === null) kinds.push(...legacyEncodingsOf(value));
+  if (textOf(value) !== null) kinds.push('utf16');
   kinds.push('hex', 'base64');
+  kinds.push(...CHOSEN_ENCODINGS.filter((encoding) => textIn(value, encoding) !== null));
   return kinds;
 }
 

@@ -1,6 +1,6 @@
 /** Renders a value for a viewer as text, as bytes, or as the reason that the viewer cannot show it. */
 
-import { decodeLegacy } from '#common/values/encodings.ts';
+import { textIn, textOf } from '#common/values/encodings.ts';
 import { readableJson } from '#common/values/json-strings.ts';
 import { messagePackText } from '#common/values/message-pack.ts';
 import { MAX_LAYERS, MAX_UNPACKED_BYTES } from '#common/values/packing.ts';
@@ -37,11 +37,11 @@ export function renderNow(value: Uint8Array, kind: ViewKind): Shown | null {
     case 'base64':
       return asText(wrapped(toBase64(value)), 'text');
     case 'json':
-      return renderJson(textOf(value));
+      return renderJson(utf8Of(value));
     case 'yaml':
     case 'xml':
     case 'text':
-      return asText(textOf(value), kind);
+      return asText(utf8Of(value), kind);
     case 'protobuf': {
       const fields = decodeWire(value);
       if (fields === null) return { kind: 'problem', reason: 'notMessage' };
@@ -54,7 +54,7 @@ export function renderNow(value: Uint8Array, kind: ViewKind): Shown | null {
     case 'gbk':
     case 'latin1':
     case 'utf16': {
-      const text = decodeLegacy(value, kind);
+      const text = kind === 'utf16' ? textOf(value) : textIn(value, kind);
       return text === null ? { kind: 'problem', reason: 'broken' } : asText(text, 'text');
     }
     default:
@@ -66,7 +66,7 @@ export async function render(value: Uint8Array, kind: ViewKind, layer = 0): Prom
   const now = renderNow(value, kind);
   if (now !== null) return now;
   if (kind === 'decoded') {
-    const inner = fromBase64(textOf(value));
+    const inner = fromBase64(utf8Of(value));
     return inner === null ? { kind: 'problem', reason: 'broken' } : layered(inner, 'base64', layer);
   }
   const { packing } = inspectContent(value);
@@ -118,7 +118,7 @@ function asText(text: string, language: Language, facts: Fact[] = []): Shown {
   return { kind: 'text', text: text.replaceAll('\r\n', '\n'), language, facts };
 }
 
-function textOf(value: Uint8Array): string {
+function utf8Of(value: Uint8Array): string {
   return utf8Decode(value) ?? '';
 }
 

@@ -49,12 +49,25 @@ describe('a value in another encoding', () => {
     return [kind, text, now?.kind === 'text' ? now.text : null];
   };
 
-  it('is decoded as GBK or Latin-1', () => {
-    expect(shown(hex('bcfcd6b53a20c4e3bac3'))).toEqual(['gbk', null, '键值: 你好']);
-    expect(shown(hex('4772fcdf6520617573204bf66c6e'))).toEqual(['latin1', null, 'Grüße aus Köln']);
-    for (const bytes of ['ff00ff00ff', '0001e9e9e9', 'e9e9e9e9ff', '808182838485']) {
-      expect(['gbk', 'latin1']).not.toContain(best(hex(bytes)));
-    }
+  it.each([
+    ['gbk', 'bcfcd6b53a20c4e3bac3', '键值: 你好'],
+    ['gbk', 'd6ece946bbf9', '朱镕基'],
+    ['gbk', 'b1b1', '北'],
+    ['latin1', '4772f6df65', 'Größe'],
+  ] as const)('is shown as bytes until the user chooses %s for %s', (kind, bytes, text) => {
+    expect(shown(hex(bytes))).toEqual(['hex', null, null]);
+    expect(inspectContent(hex(bytes)).kinds).toContain(kind);
+    expect(renderNow(hex(bytes), kind)).toMatchObject({ kind: 'text', text });
+  });
+
+  it('is not offered in an encoding in which it is no text', () => {
+    expect(inspectContent(hex('ff00ff00ff')).kinds).toEqual(['hex', 'base64']);
+    expect(inspectContent(hex('636166e9')).kinds).toEqual(['hex', 'base64', 'latin1']);
+  });
+
+  it('is shown as UTF-16 only if it has a byte order mark', () => {
+    expect(shown(Buffer.from('\ufeffcity=北京', 'utf16le'))).toEqual(['utf16', null, 'city=北京']);
+    expect(shown(Buffer.from('city=北京', 'utf16le'))).toEqual(['hex', null, null]);
   });
 
   it('is decoded as MessagePack, without rounding 64-bit integers', () => {

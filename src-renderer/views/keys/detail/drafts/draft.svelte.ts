@@ -8,7 +8,7 @@ import type { EditorMemory } from '../code-editor/code-editor.ts';
 import { formatJsonDraft, type Language } from '../code-editor/languages.ts';
 import { MergeModel } from '../conflicts/merge.svelte.ts';
 import { isCovered, markSeen, type SeenVersion } from '../conflicts/seen-version.ts';
-import { inspectContent, type LineEnding, type ViewKind } from '../content.ts';
+import { inspectContent, isEncodedKind, type LineEnding, type ViewKind } from '../content.ts';
 import { COMPACT, detectLineLayout, joinJson, type LineLayout } from './one-line.ts';
 
 /** The notations in which a value can be edited. */
@@ -134,6 +134,7 @@ export class Draft {
     this.baseModRevision = detail.modRevision;
     this.lineEnding = content.lineEnding;
     this.#wasJson = content.best === 'json';
+    this.#wasShownEncoded = isEncodedKind(view ?? content.best);
     this.mode = editMode(content.text, content.lineEnding, view ?? content.best, content.best);
     const stored = decode(detail.value, this.mode, false) ?? '';
     const layout = this.mode === 'json' ? detectLineLayout(stored) : null;
@@ -278,9 +279,8 @@ export class Draft {
     return values.some((value) => value !== undefined && isSensitive(key, value));
   });
   readonly #baseLineEnding: LineEnding = $derived(inspectContent(this.baseValue).lineEnding);
-  readonly #isBaseInOtherEncoding: boolean = $derived(
-    ['gbk', 'latin1', 'utf16'].includes(inspectContent(this.baseValue).best),
-  );
+  /** Whether the viewer showed the value as text in another encoding than UTF-8. */
+  #wasShownEncoded = false;
   /** Whether the bytes, which are edited as hex or base64, are text with mixed line endings. */
   readonly hasMixedLines: boolean = $derived(
     !isLanguage(this.mode) &&
@@ -288,9 +288,7 @@ export class Draft {
       inspectContent(this.bytes.bytes).lineEnding === 'mixed',
   );
   /** Whether the base value is text in another encoding than UTF-8, which is edited as hex or base64. */
-  readonly hasOtherEncoding: boolean = $derived(
-    !isLanguage(this.mode) && this.#isBaseInOtherEncoding,
-  );
+  readonly hasOtherEncoding: boolean = $derived(!isLanguage(this.mode) && this.#wasShownEncoded);
   /** Whether a save replaces the line endings of the base value, which a diff of lines does not show. */
   readonly changesLineEndings: boolean = $derived(
     isLanguage(this.mode) &&

@@ -200,13 +200,17 @@ export const failuresMessage = defineMessages('failures', {
     en: 'Correct the file, or choose its format: Format in the window, --seed-format, or seedFormat.',
     zh: '请更正该文件，或指定其格式：窗口中的“格式”、--seed-format 或 seedFormat。',
   },
+  seedEncodingHint: {
+    en: 'Save the file as UTF-8, or choose its encoding, such as windows-1252, gb18030 or utf-16le: Encoding in the window, --seed-encoding, or seedEncoding.',
+    zh: '请将文件另存为 UTF-8，或指定其编码（如 gb18030、windows-1252 或 utf-16le）：窗口中的“编码”、--seed-encoding 或 seedEncoding。',
+  },
   seedAmbiguous: {
-    en: 'the format or encoding of {path} is ambiguous',
-    zh: '{path} 的格式或编码不明确',
+    en: 'the format of {path} is ambiguous',
+    zh: '{path} 的格式不明确',
   },
   seedReadingsHint: {
-    en: 'Choose a reading with its option, with Format or Encoding in the window, or with seedFormat or seedEncoding:\n{readings}',
-    zh: '请用对应的选项、窗口中的“格式”或“编码”，或用 seedFormat 或 seedEncoding 选择一种读取方式：\n{readings}',
+    en: 'Choose a reading with its option, with Format in the window, or with seedFormat:\n{readings}',
+    zh: '请用对应的选项、窗口中的“格式”，或用 seedFormat 选择一种读取方式：\n{readings}',
   },
   seedEncodingUnknown: {
     en: 'unknown seed encoding "{name}"; use one of {encodings}',

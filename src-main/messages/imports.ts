@@ -35,10 +35,6 @@ export const importsMessage = defineMessages('imports', {
     en: 'the file has too many keys to check at once; split it',
     zh: '文件中的键太多，无法一次检查，请拆分文件',
   },
-  otherEncoding: {
-    en: 'The encoding is uncertain: "{word}" could also be {others}. If so, choose that encoding.',
-    zh: '编码不确定：“{word}”也可能是 {others}。如果是这样，请选择相应的编码。',
-  },
   otherReading: {
     en: 'The file also fits another format, which gives different keys or values: {others}.',
     zh: '该文件也符合另一种格式，按其读取会得到不同的键或值：{others}。',
@@ -70,9 +66,17 @@ export const importsMessage = defineMessages('imports', {
     zh: '请保留现有的值，或导入明确给出每个值的文件，例如 Raftdeck 导出的文件。',
   },
   noKeys: { en: 'the file contains no keys', zh: '文件中没有键' },
-  unknownEncoding: {
-    en: 'the file is not valid UTF-8; choose its encoding (--encoding), or save it as UTF-8',
-    zh: '文件不是有效的 UTF-8，请选择其编码（--encoding）或另存为 UTF-8',
+  invalidEncoding: {
+    en: 'the text is not valid {encoding}',
+    zh: '文本不是有效的 {encoding}',
+  },
+  zeroByte: {
+    en: 'the text contains a zero byte, as UTF-16 without a byte order mark does',
+    zh: '文本含有零字节，没有字节顺序标记的 UTF-16 文本即是如此',
+  },
+  damagedText: {
+    en: 'the text is not valid {encoding}, although its byte order mark says so; correct this line',
+    zh: '文本不是有效的 {encoding}，与其字节顺序标记不符，请更正该行',
   },
   notText: {
     en: 'the file is binary or UTF-32; save it as UTF-8',
@@ -111,7 +115,6 @@ export const importsMessage = defineMessages('imports', {
     zh: '此处应为带双引号的名称，实际为 {found}',
   },
   unclosedComment: { en: 'a comment is not closed', zh: '注释没有闭合' },
-  invalidEncoding: { en: 'the text is not valid {encoding}', zh: '文本不是有效的 {encoding}' },
   loneSurrogate: {
     en: 'an escape is not a valid Unicode character',
     zh: '某个转义序列不是有效的 Unicode 字符',

@@ -104,13 +104,17 @@ for (const engine of ['bundled', 'etcd']) {
         await fails(`clusters set shop ${quiet}`, '1x');
         await fails('clusters reset shop --seed cut.db --yes', 'cut.db');
         await fails('clusters reset shop', '--yes');
+        await writeFile(join(dir, 'keys.json'), '{"/mode": "seeded", "/size": "Größe"}', 'latin1');
+        await fails('clusters reset shop --yes', '--seed-encoding');
         expect(await nodePids(dir)).toEqual(pids);
 
         await ok(`clusters set shop --port ${port + 6} --node-flag max-request-bytes=2000`);
         expect(await mode(`--endpoints ${url(port + 6)}`)).toBe('spoiled');
         await fails(`keys put /large ${'x'.repeat(3_000)}`, 'large');
-        expect((await ok('clusters reset shop --yes')).stderr).toContain('--raise-revision');
+        const reset = await ok('clusters reset shop --seed-encoding windows-1252 --yes');
+        expect(reset.stderr).toContain('--raise-revision');
         expect(await mode()).toBe('seeded');
+        expect((await ok('keys get /size --cluster shop')).stdout.trim()).toBe('Größe');
         await ok('clusters reset shop --empty --yes');
         expect((await ok('keys list')).stdout).not.toContain('/mode');
         await ok('clusters stop shop');

@@ -16,12 +16,13 @@ export function exportFormatOf(fileName: string): ExportFormat {
   return EXPORT_FORMATS.findLast((format) => name.endsWith(`.${extensionOf(format)}`)) ?? 'jsonl';
 }
 
-/** The encodings that a user can choose. UTF-16 is always detected. */
+/** The encodings that a user can choose. A byte order mark overrides the choice. */
 export const IMPORT_ENCODINGS = [
   ...(['utf-8', 'windows-1252', 'windows-1250', 'windows-1251'] as const),
   ...(['gb18030', 'big5', 'shift_jis', 'euc-kr', 'euc-jp'] as const),
   ...(['windows-1253', 'windows-1254', 'windows-1255', 'windows-1256', 'windows-1257'] as const),
   ...(['windows-874', 'iso-8859-2', 'iso-8859-15', 'koi8-r', 'ibm866', 'macintosh'] as const),
+  ...(['utf-16le', 'utf-16be'] as const),
 ] as const;
 export type ImportEncoding = (typeof IMPORT_ENCODINGS)[number];
 

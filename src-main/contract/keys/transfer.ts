@@ -159,7 +159,6 @@ export interface ImportSample {
 /** One way to read a file. */
 export interface ImportReading {
   format: ImportFormat;
-  encoding: ImportedFile['encoding'];
   count: number;
   faultCount: number;
   /** The first entries in which the readings differ. An ellipsis replaces the rest of a long value. */
@@ -167,7 +166,6 @@ export interface ImportReading {
 }
 
 export interface ImportQuestion {
-  about: 'format' | 'encoding';
   /** The likeliest first. A single reading is possible, but nothing in the file confirms it. */
   readings: ImportReading[];
 }
@@ -175,11 +173,15 @@ export interface ImportQuestion {
 export interface ImportedFile {
   /** null if the file is not text, so that its format cannot be detected. */
   format: ImportFormat | null;
-  /** The formats of `question`, if it is about the format. Otherwise empty. */
+  /** The formats of `question`, if there is one. */
   choices: ImportFormat[];
   /** Set if the file cannot be imported until the user has chosen a reading. */
   question?: ImportQuestion | undefined;
-  encoding: ImportEncoding | 'utf-16';
+  encoding: ImportEncoding;
+  /** The file is no text in `encoding`, so nothing was read. Its only error names the first invalid line. */
+  needsEncoding?: boolean;
+  /** If the user has chosen the encoding, the first entry that is not ASCII, as `key = value`. */
+  example?: string | undefined;
   /** The file is compressed. */
   isPacked: boolean;
   /** Ignored columns, which hold neither keys nor values. */

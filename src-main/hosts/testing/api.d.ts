@@ -8,7 +8,7 @@ export interface ClusterOptions {
   seed?: string | Readonly<Record<string, string | Uint8Array>> | undefined;
   /** The format of the seed, as for `raftdeck keys import --format`. Default: detected. */
   seedFormat?: string | undefined;
-  /** The text encoding of the seed, as for `raftdeck keys import --encoding`. Default: detected. */
+  /** The text encoding of the seed, as for `raftdeck keys import --encoding`. Default: UTF-8. */
   seedEncoding?: string | undefined;
   /** Further etcd flags for every node, such as `['--max-txn-ops', '1000']`. */
   flags?: readonly string[] | undefined;

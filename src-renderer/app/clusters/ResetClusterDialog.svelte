@@ -70,10 +70,11 @@ function report(clusterId: string, name: string, result: ConfiguredCluster): voi
   else app.toasts.notice({ tag: `reset ${clusterId}`, text, action });
 }
 
-function notesOn({ encoding, omitted, warnings, leased }: ImportedFile): string[] {
+function notesOn({ encoding, example, omitted, warnings, leased }: ImportedFile): string[] {
   const names = omitted.map((what) => localize(what)).join(', ');
   return [
     ...(encoding === 'utf-8' ? [] : [w('encoded', { encoding: encoding.toUpperCase() })]),
+    ...(example === undefined ? [] : [transfer('example', { entry: example })]),
     ...(omitted.length === 0 ? [] : [w('leftOut', { names })]),
     ...warnings.map((warning) => localize(warning)),
     ...(leased === 0 ? [] : [w('leased', { n: leased })]),
@@ -113,7 +114,7 @@ function notesOn({ encoding, omitted, warnings, leased }: ImportedFile): string[
     {#if source !== 'empty'}
       <div class="reading">
         <Select bind:value={format} label={transfer('format')} options={[detect, ...formats]} width="100%" testid="reset-format" />
-        <Select bind:value={encoding} label={transfer('encoding')} options={[detect, ...ENCODINGS]} width="100%" />
+        <Select bind:value={encoding} label={transfer('encoding')} options={[{ value: '', label: w('defaultEncoding') }, ...ENCODINGS]} width="100%" />
       </div>
     {/if}
     <div class="raise">

@@ -27,6 +27,7 @@ const en = {
   path: 'Snapshot or file of keys',
   pathHint: 'Enter the full path on the machine that runs Raftdeck.',
   detect: 'Detect',
+  defaultEncoding: 'Default (UTF-8)',
   raise: 'Let running applications notice the reset',
   raised:
     'The revision continues above the old one, so watchers get an error and list again. A snapshot loses its history.',
@@ -73,6 +74,7 @@ const zh: Translation<typeof en> = {
   path: '快照或键文件',
   pathHint: '请输入运行 Raftdeck 的机器上的完整路径。',
   detect: '自动检测',
+  defaultEncoding: '默认（UTF-8）',
   raise: '让运行中的应用察觉到重置',
   raised: '修订版本从高于原值处继续，监听方会收到错误并重新列出键。快照的历史将丢失。',
   watchers: '修订版本会回退，监听方会在不知情的情况下错过变更。请重启正在监听键的应用。',

@@ -158,7 +158,7 @@ test.describe('key export and import', () => {
     await expect(page.getByTestId('import-format')).toHaveValue('etcdctl');
   });
 
-  test('imports a file in the encoding that the user chooses from the previews', async ({
+  test('imports a file in the encoding that the user chooses, and previews it', async ({
     page,
     target: { nodes },
   }, info) => {
@@ -167,13 +167,14 @@ test.describe('key export and import', () => {
     await goTo(page, 'keys');
     await importFrom(page, path);
     await expect(page.getByTestId('import-run')).toBeDisabled();
-    await expect(page.getByTestId('import-reading-windows-1252')).toContainText('Wroc³aw');
+    await expect(page.getByTestId('import-needs-encoding')).toContainText('Line 2');
     await expectAccessible(page, 'import-dialog');
     await expect(page.getByRole('dialog')).not.toContainText('revision 0');
     await screenshots(page, 'import-encoding');
-    const reading = page.getByTestId('import-choices').getByRole('listitem');
-    await reading.filter({ hasText: 'Wrocław' }).getByRole('button').click();
-    await expect(page.getByTestId('import-encoding')).toHaveValue('windows-1250');
+    await page.getByTestId('import-encoding').selectOption('windows-1252');
+    await expect(page.getByTestId('import-example')).toContainText('Wroc³aw');
+    await page.getByTestId('import-encoding').selectOption('windows-1250');
+    await expect(page.getByTestId('import-example')).toContainText('Wrocław');
     await page.getByTestId('import-run').click();
     await expect
       .poll(() => etcdctl(nodes, 'get', '--print-value-only', '/city/b').stdout)

@@ -72,7 +72,7 @@ export function seedOptions(): Option[] {
     new Option('--seed-format <name>', 'format of the seed (default: detected)').choices(
       IMPORT_FORMATS,
     ),
-    new Option('--seed-encoding <name>', 'its text encoding (default: detected)').choices(
+    new Option('--seed-encoding <name>', 'its text encoding (default: utf-8)').choices(
       IMPORT_ENCODINGS,
     ),
   ];

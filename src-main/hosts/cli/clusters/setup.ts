@@ -163,9 +163,16 @@ async function reportInterruption(
   return EXIT_FAILURE;
 }
 
-function sourceOf({ setup }: ClusterSummary, options: ResetOptions): SeedFile | null {
-  const { empty, entry } = options;
-  const file = seedOf(options) ?? (empty ? undefined : setup?.seed);
+/** Returns the file that a reset loads, or null. Without `--seed`, the other options describe the saved seed. */
+export function sourceOf(
+  { setup }: Pick<ClusterSummary, 'setup'>,
+  options: ResetOptions,
+): SeedFile | null {
+  const { empty, entry, seed, seedFormat, seedEncoding } = options;
+  const saved = empty || seed !== undefined ? undefined : setup?.seed;
+  const file = saved
+    ? { ...saved, format: seedFormat ?? saved.format, encoding: seedEncoding ?? saved.encoding }
+    : seedOf(options);
   if (file !== undefined) return { ...file, ...(entry && { entry }) };
   if (entry === undefined) return null;
   throw new UsageError('--entry selects a database in an archive', 'add --seed FILE');

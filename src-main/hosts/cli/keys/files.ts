@@ -105,6 +105,7 @@ async function importStaged(
     output,
   );
   if (check.file?.question) throw ask(check.file.question, output);
+  if (check.file?.needsEncoding) throw askForEncoding(check);
   const isEmpty = check.total === 0 && !check.file?.leased;
   if (isEmpty && check.faultCount > 0) throw noValidKeys(check);
   if (isEmpty) output.err('Warning: the input contains no keys.\n');
@@ -174,13 +175,15 @@ function noValidKeys(check: ImportCheck): CodedError {
 
 /** Prints the possible readings, and returns the error that ends the command. */
 function ask(question: ImportQuestion, output: Output): UsageError {
-  const { about } = question;
   output.err(`Possible readings:\n${questionText(question, '--')}\n`);
-  const options = question.readings.map((reading) => `--${about} ${reading[about]}`).join(' or ');
-  const others = about === 'encoding' ? '; --help lists more encodings' : '';
+  const options = question.readings.map(({ format }) => `--format ${format}`).join(' or ');
+  return new UsageError('the file format is ambiguous, so nothing was written', `add ${options}`);
+}
+
+function askForEncoding(check: ImportCheck): UsageError {
   return new UsageError(
-    `the file ${about} is ambiguous, so nothing was written`,
-    `add ${options}${others}`,
+    `${errorsOf(check)}, so nothing was written`,
+    'save the file as UTF-8, or name its encoding with --encoding, such as windows-1252, gb18030 or utf-16le; --dry-run shows the result',
   );
 }
 

@@ -275,9 +275,7 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     .addOption(imported.choices(IMPORT_FORMATS))
     .option('--to <prefix>', 'add this prefix to every key')
     .addOption(
-      new Option('--encoding <name>', 'text encoding (default: detected)').choices(
-        IMPORT_ENCODINGS,
-      ),
+      new Option('--encoding <name>', 'text encoding (default: utf-8)').choices(IMPORT_ENCODINGS),
     )
     .option('--skip-leased', 'leave out keys that had a lease, such as locks')
     .option('--skip-errors', 'import the valid entries of a file that has errors')

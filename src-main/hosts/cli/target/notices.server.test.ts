@@ -43,7 +43,7 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
     writeFileSync(file, Buffer.from('city/a:Wroc\xb3aw\ncity/b:Bern\n', 'latin1'));
     const first = await keys('import', file, '--skip-errors');
     expect(first).toMatchObject({ code: 2, stdout: '' });
-    expect(first.stderr).toContain('--encoding windows-1250 (2 keys)\n      city/a = Wrocław\n');
+    expect(first.stderr).toMatch(/line 1: the text is not valid UTF-8.*--encoding/s);
     const second = await keys('import', file, '--encoding', 'windows-1250');
     expect(second.code).toBe(2);
     expect(second.stderr).toMatch(/--format pairs .*\n +city\/a = Wrocław\n/);

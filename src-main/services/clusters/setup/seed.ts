@@ -83,9 +83,9 @@ export async function prepareSeed(
     });
   }
   for (const { line, message } of faults) {
-    const cause = message.replace(/\(--(encoding|format)\)/, '(--seed-$1)');
+    const cause = message.replace('(--format)', '(--seed-format)');
     throw new CodedError('InvalidArgument', failuresMessage('seedInvalid', { path, line, cause }), {
-      hint: failuresMessage('seedInvalidHint'),
+      hint: failuresMessage(file.needsEncoding ? 'seedEncodingHint' : 'seedInvalidHint'),
     });
   }
   return { pages: pagesOf(staged), file };

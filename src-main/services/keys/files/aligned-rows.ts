@@ -1,6 +1,7 @@
 /** Reads the tables that psql, mysql and similar clients print: cells padded with spaces, between vertical bars. */
+
+import { linesOf } from './lines.ts';
 import type { Row } from './table-rows.ts';
-import { linesOf } from './text.ts';
 
 /** The delimiter that stands for this layout. */
 export const ALIGNED = ' | ';

@@ -1,7 +1,8 @@
 /** Determines how a JSON file holds its keys. It reads the whole first document, so the order of fields is irrelevant. */
 import { isMetadata, isRecord, KEY_FIELDS, VALUE_FIELDS } from './entry.ts';
 import { type Enters, firstDocument, jsonOpening, parseJson } from './json-text.ts';
-import { ParseError, type TextFile } from './text.ts';
+import { ParseError } from './parse-error.ts';
+import type { TextFile } from './text.ts';
 
 export type JsonLayout =
   /** One record per line. */

@@ -3,7 +3,8 @@
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { MAX_DEPTH, MAX_PIECE_CHARS } from './limits.ts';
-import { countBreaks, manifestTooLarge, ParseError, pieceTooLarge, tooDeep } from './text.ts';
+import { countBreaks } from './lines.ts';
+import { manifestTooLarge, ParseError, pieceTooLarge, tooDeep } from './parse-error.ts';
 
 export interface JsonPiece {
   /** The property names and array indexes that lead to the value. */

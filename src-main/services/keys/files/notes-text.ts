@@ -3,13 +3,14 @@ import { shownName } from '#common/escapes.ts';
 import type { ImportedFile } from '#contract/keys/transfer.ts';
 import { FORMAT_NAMES } from './detect/question-text.ts';
 
-export function describeFormat({ format, encoding, isPacked }: ImportedFile): string {
+export function describeFormat({ format, encoding, example, isPacked }: ImportedFile): string {
   const how = [
     ...(isPacked ? ['compressed'] : []),
     ...(encoding === 'utf-8' ? [] : [`in ${encoding.toUpperCase()}`]),
   ];
   const what = format === null ? 'a text file' : FORMAT_NAMES[format];
-  return `Read as ${[what, ...how].join(', ')}.`;
+  const quoted = example === undefined ? '' : ` Example in this encoding: ${example}`;
+  return `Read as ${[what, ...how].join(', ')}.${quoted}`;
 }
 
 /** `onLeases` is the note for a file in which some keys had a lease, because its advice depends on the command. */

@@ -6,7 +6,6 @@ import { pairs, read } from './testing/read.ts';
 
 const base64 = (text: string | Buffer) => Buffer.from(text).toString('base64');
 const json = JSON.stringify;
-const latin1 = (text: string) => Buffer.from(text, 'latin1');
 const CONFIG_MAP = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: shop}\n';
 const PADDING = 'x'.repeat(400_000);
 
@@ -27,8 +26,6 @@ it.each<[string, string | Buffer, Record<string, string>, string[]?]>([
     { '/a': '1' },
     ['line 1, above the header', 'column "1"', 'column "name"'],
   ],
-  ['Windows-1252', latin1('key;value\n/a;M\xfcller \x80\n'), { '/a': 'Müller €' }],
-  ['Latin-1 properties', latin1('app.name=Gr\xf6\xdfe \xe4\n'), { 'app.name': 'Größe ä' }],
   ["a shell's apostrophes", `A='it'\\''s'\nB='a'"'"'b'\n`, { A: "it's", B: "a'b" }],
   ['a .env value that starts with #', 'COLOR=#f00\nA= # none\n', { COLOR: '#f00', A: '' }],
   ['an indented Secret', '  apiVersion: v1\n  kind: Secret\n  data:\n    a: eA==\n', { a: 'x' }],
@@ -164,7 +161,6 @@ it.each<[string | Buffer, number, RegExp]>([
   ['<?xml version="1.0"?>\n<a>1</a>\n', 1, /XML files and Markdown/],
   ['| key | value |\n| --- | --- |\n| /a | 1 |\n', 1, /XML files and Markdown/],
   ['{"key":"/a","value":"1","value":"2"}', 1, /"value" is given twice/],
-  [latin1('key,value\n/a,\x83A\x83C\n'), 2, /choose its encoding/],
   ['; settings\n[database]\nhost=db\n', 1, /INI and TOML/],
   ['debug=1\n[database]\nhost=db\n', 2, /INI and TOML/],
   [json({ error: 'no', code: 16, message: 'no' }), 1, /error response/],
@@ -172,8 +168,7 @@ it.each<[string | Buffer, number, RegExp]>([
   [json({ tls: {} }), 1, /contains no keys/],
   [`${CONFIG_MAP}data:\n  a: {b: c}\n`, 5, /"a" is not a string/],
   ['{"a":"\\ud800"}', 1, /not a valid Unicode/],
-  [latin1('key,value\n/a,\xd6\xd0\xce\xc4\n'), 2, /choose its encoding/],
-  [Buffer.concat([Buffer.from('A=ä\n'), latin1('B=\xe4\n')]), 2, /choose its encoding/],
+  [Buffer.concat([Buffer.from('A=ä\n'), Buffer.from('B=ä\n', 'latin1')]), 2, /not valid UTF-8/],
 ])('rejects file %#, naming the line', (content, line, message) => {
   expect(read(content).faults).toEqual([{ line, message: expect.stringMatching(message) }]);
 });
@@ -198,9 +193,10 @@ it('lets a possible error response overwrite keys only if its format is given', 
   expect(read(text, 'json')).toMatchObject({ count: 2, isCreateOnly: false });
 });
 
-it('reads the encoding that the user names', () => {
-  const found = read(latin1('key,value\n/a,\xd6\xd0\xce\xc4\n'), null, '', { encoding: 'gb18030' });
-  expect(pairs(found)).toEqual([['/a', '中文']]);
+it("warns of spaces around the keys of etcdctl's lines, and keeps them", () => {
+  const found = read('/a\n1\n/b \n2 \n/c \n3 \n');
+  expect(found.warnings).toEqual([expect.stringMatching(/end with spaces.*line 3/)]);
+  expect(pairs(found)[1]).toEqual(['/b ', '2 ']);
 });
 
 it('counts the keys that had a lease, and can skip them', () => {

@@ -4,8 +4,8 @@ import { importsMessage } from '#messages/imports.ts';
 import { base64Bytes, leftOut, type Parsed, type ParsedEntry, recordEntry } from './entry.ts';
 import type { JsonLayout } from './json-layout.ts';
 import { type Enters, jsonPieces, parseJson } from './json-text.ts';
+import { ParseError } from './parse-error.ts';
 import type { Row } from './table-rows.ts';
-import { ParseError } from './text.ts';
 
 /** The top-level fields of a bundle that describe the export. */
 const ABOUT_EXPORT = /^(format|version|exportedAt|clusterId|readRevision|prefix|scopeKind)$/;

@@ -7,7 +7,8 @@ import { keysMessage } from '#messages/keys.ts';
 import { type ParsedEntry, textEntry } from './entry.ts';
 import { endOfString } from './json-text.ts';
 import { MAX_PIECE_CHARS, MAX_QUOTED_LINES } from './limits.ts';
-import { type Line, linesOf, ParseError, pieceTooLarge } from './text.ts';
+import { type Line, linesOf } from './lines.ts';
+import { ParseError, pieceTooLarge } from './parse-error.ts';
 
 const ASSIGNMENT = /^\s*(?:export\s+)?([^\s=#][^\s=]*)\s*=/;
 /** How a shell writes an apostrophe inside single quotes. */

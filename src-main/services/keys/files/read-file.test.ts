@@ -171,7 +171,7 @@ describe('a problematic import file', () => {
   it('with several gzip members is read completely, even byte by byte', () => {
     const file = Buffer.concat(['a=1\n', 'b=2\n'].map((part) => gzipSync(part)));
     const pieces = Array.from(file, (_, at) => file.subarray(at, at + 1));
-    expect([...openText(() => pieces)[0].text()].join('')).toBe('a=1\nb=2\n');
+    expect([...openText(() => pieces).text()].join('')).toBe('a=1\nb=2\n');
   });
 
   it('that is an archive or is truncated reports the cause', () => {

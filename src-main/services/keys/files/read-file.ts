@@ -4,15 +4,17 @@ import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.t
 import type { ImportError, ImportedFile } from '#contract/keys/transfer.ts';
 import { exportsMessage } from '#messages/exports.ts';
 import { importsMessage } from '#messages/imports.ts';
-import { chooseFormat, encodingQuestion, mayHaveBase64Values } from './detect/choose-reading.ts';
+import { chooseFormat, mayHaveBase64Values } from './detect/choose-reading.ts';
 import { readAs } from './detect/recognize.ts';
 import { isNamedExport } from './detect/workbench-evidence.ts';
+import { encodingExample } from './encoding-example.ts';
 import type { FileEntry } from './entry.ts';
 import { EntryWriter } from './entry-writer.ts';
 import { jsonShape } from './json-layout.ts';
 import { KeysOnlyDetector } from './keys-only.ts';
 import { DEFAULT_REQUEST_BYTES } from './limits.ts';
-import { openText, ParseError, type TextFile, unknownEncoding } from './text.ts';
+import { ParseError } from './parse-error.ts';
+import { EncodingError, openText, type TextFile } from './text.ts';
 import { isDecodedExport } from './write-decoded.ts';
 
 const PIECE_BYTES = 256 * 1024;
@@ -39,7 +41,7 @@ export interface ReadFile extends ImportedFile {
   faultCount: number;
 }
 
-type Found = Pick<ImportedFile, 'format' | 'choices' | 'question' | 'encoding' | 'isPacked'>;
+type Found = Omit<ImportedFile, keyof ReturnType<Notes['summary']>>;
 
 /** Parses `job.from` into `job.to`. `onRead` receives the number of bytes read so far. */
 export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): ReadFile {
@@ -55,17 +57,12 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
   // All passes share one descriptor, because many of them stop before the end of the file.
   const source = openSync(job.from, 'r');
   try {
-    const files = openText(() => piecesOf(source, onRead), job.encoding);
-    const [file] = files;
+    const file = openText(() => piecesOf(source, onRead), job.encoding);
     [found.encoding, found.isPacked] = [file.encoding, file.isPacked];
     if (isDecodedExport(file.head)) {
       throw new ParseError(1, exportsMessage('decodedNotImportable').text);
     }
     const known = job.format ?? (isNamedExport(file, job.fileName) ? 'workbench' : null);
-    found.question = encodingQuestion(files, known) ?? undefined;
-    if (found.question !== undefined) throw unknownEncoding(file.invalidLine ?? 1);
-    if (file.ambiguity)
-      notes.warnings.add(importsMessage('otherEncoding', { ...file.ambiguity }).text);
     const format = known ?? detect(file, found, notes);
     found.format = format;
     detector = new KeysOnlyDetector(format === 'lines');
@@ -76,6 +73,7 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
       else {
         detector.add(one);
         notes.inspect(one);
+        if (file.encoding === job.encoding) found.example ??= encodingExample(one);
         if (!(one.isLeased && job.skipLeased)) writer.add(one);
       }
     }
@@ -85,6 +83,7 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
       writer.add({ line: 1, message: importsMessage('noKeys').text });
   } catch (error) {
     if (!(error instanceof ParseError)) throw error;
+    if (error instanceof EncodingError) found.needsEncoding = true;
     writer.add({ line: error.line, message: error.message });
     if (writer.count > 0) notes.leaveOut(importsMessage('rest', { line: error.line }).text);
   } finally {

@@ -10,7 +10,8 @@ import {
 } from './entry.ts';
 import type { JsonLayout } from './json-layout.ts';
 import { type Enters, type JsonPiece, jsonPieces, parseJson, plainJson } from './json-text.ts';
-import { linesOf, ParseError } from './text.ts';
+import { linesOf } from './lines.ts';
+import { ParseError } from './parse-error.ts';
 
 export function* readJson(
   text: Iterable<string>,

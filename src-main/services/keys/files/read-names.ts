@@ -3,7 +3,8 @@ import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { type Parsed, type ParsedEntry, textEntry } from './entry.ts';
 import { MAX_PIECE_CHARS } from './limits.ts';
-import { type Line, linesOf, pieceTooLarge } from './text.ts';
+import { type Line, linesOf } from './lines.ts';
+import { pieceTooLarge } from './parse-error.ts';
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', f: '\f' };
 
@@ -55,9 +56,14 @@ export function* readAlternating(text: Iterable<string>): Generator<Parsed> {
   let last: Buffer | null = null;
   /** The first of the empty lines that are in the place of a key. They may only end the file. */
   let emptyLine: number | null = null;
+  let isPadded = false;
   for (const one of linesOf(text)) {
     if (key !== null) {
       yield pairOf(key, one.text);
+      if (!isPadded && key.text !== key.text.trim()) {
+        isPadded = true;
+        yield { warning: importsMessage('paddedKey', { line: key.line }).text };
+      }
       last = Buffer.from(key.text);
       key = null;
     } else if (one.text === '') emptyLine ??= one.line;

@@ -4,6 +4,9 @@ import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { ALIGNED, alignedLayout, alignedRows } from './aligned-rows.ts';
 import { base64Bytes, leftOut, type Parsed, type ParsedEntry, textEntry } from './entry.ts';
+import { linesOf } from './lines.ts';
+import { ParseError } from './parse-error.ts';
+import { linesInsideCells } from './quoted-cells.ts';
 import { type DbxColumns, dbxColumns, dbxRowEntry } from './read-dbx.ts';
 import {
   type Columns,
@@ -16,7 +19,7 @@ import {
   widthOf,
 } from './table-header.ts';
 import { type Row, rowsOf } from './table-rows.ts';
-import { linesInsideCells, linesOf, ParseError, type TextFile } from './text.ts';
+import type { TextFile } from './text.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'];
 /** The rows that determine the delimiter and the header, which may follow a title. */

@@ -5,7 +5,8 @@
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { type ParsedEntry, textEntry } from './entry.ts';
-import { type Line, linesOf, type TextFile } from './text.ts';
+import { type Line, linesOf } from './lines.ts';
+import type { TextFile } from './text.ts';
 
 export function readWorkbench(file: TextFile): Iterable<ParsedEntry> {
   return /^\s*\w*,/.test(file.head) ? readList(file.text()) : readLines(file.text());

@@ -2,7 +2,8 @@
 import { CsvError, Parser } from 'csv-parse';
 import { keysMessage } from '#messages/keys.ts';
 import { MAX_PIECE_CHARS } from './limits.ts';
-import { countBreaks, ParseError, pieceTooLarge } from './text.ts';
+import { countBreaks } from './lines.ts';
+import { ParseError, pieceTooLarge } from './parse-error.ts';
 
 /** Rows are yielded after this much input, so that a caller that needs only the first ones can stop early. */
 const SLICE_BYTES = 8_192;

@@ -16,7 +16,8 @@ import {
   MAX_PIECE_CHARS,
   MAX_PIECE_MIB,
 } from './limits.ts';
-import { countBreaks, linesOf, manifestTooLarge, ParseError, tooDeep } from './text.ts';
+import { countBreaks, linesOf } from './lines.ts';
+import { manifestTooLarge, ParseError, tooDeep } from './parse-error.ts';
 
 /** A long list or map is parsed in parts of this size, because a tree is many times larger than its text. */
 const PART_CHARS = 256 * 1024;

@@ -30,7 +30,7 @@ const ENCODINGS = IMPORT_ENCODINGS.map((value) => ({ value, label: value.toUpper
 const formats = $derived(IMPORT_FORMATS.map((value) => ({ value, label: w(value) })));
 const traits = $derived([
   ...(found.isPacked ? [w('packed')] : []),
-  ...(found.encoding === 'utf-16' ? ['UTF-16'] : []),
+  ...(found.encoding === (run.encoding ?? 'utf-8') ? [] : [found.encoding.toUpperCase()]),
 ]);
 
 function readAs(format: ImportFormat): void {
@@ -50,27 +50,43 @@ function putBefore(): void {
 }
 </script>
 
+{#if found.needsEncoding}
+  {#each run.check?.faults ?? [] as { line, message }}
+    <Notice tone="warn" testid="import-needs-encoding">{w('whichEncoding', { line, cause: localize(message) })}</Notice>
+  {/each}
+{/if}
+{#if found.needsEncoding || found.encoding === run.encoding}
+  <FormRow label={w('encoding')}>
+    <div class="as">
+      <Select
+        value={found.needsEncoding && run.encoding === undefined ? '' : found.encoding}
+        label={w('encoding')}
+        hideLabel
+        options={run.encoding === undefined ? [{ value: '', label: w('chooseOther') }, ...ENCODINGS] : ENCODINGS}
+        testid="import-encoding"
+        onchange={(name) => decodeAs(name as ImportEncoding)}
+      />
+    </div>
+  </FormRow>
+  {#if found.example !== undefined}
+    <p class="sm dim note" data-testid="import-example">{w('example', { entry: found.example })}</p>
+  {/if}
+{/if}
 {#if found.question !== undefined}
-  {@const { about } = found.question}
-  <ImportQuestion
-    question={found.question}
-    onchoose={({ format, encoding }) =>
-      about === 'format' ? readAs(format) : decodeAs(encoding as ImportEncoding)}
-  />
+  <ImportQuestion question={found.question} onchoose={({ format }) => readAs(format)} />
   <FormRow label={w('otherReading')}>
     <div class="as">
       <Select
         value=""
-        label={w(about === 'format' ? 'readAs' : 'encoding')}
+        label={w('readAs')}
         hideLabel
-        options={[{ value: '', label: w('chooseOther') }, ...(about === 'format' ? formats : ENCODINGS)]}
+        options={[{ value: '', label: w('chooseOther') }, ...formats]}
         testid="import-other"
-        onchange={(name) =>
-          about === 'format' ? readAs(name as ImportFormat) : decodeAs(name as ImportEncoding)}
+        onchange={(name) => readAs(name as ImportFormat)}
       />
     </div>
   </FormRow>
-{:else}
+{:else if !found.needsEncoding}
   <FormRow label={w('readAs')}>
     <div class="as">
       <!-- The format of a file that cannot be read is unknown, but the user may know it. -->
@@ -82,22 +98,11 @@ function putBefore(): void {
         testid="import-format"
         onchange={(name) => readAs(name as ImportFormat)}
       />
-      <!-- Valid Unicode leaves nothing to choose. -->
-      {#if found.encoding !== 'utf-16' && (found.format === null || found.encoding !== 'utf-8' || run.encoding)}
-        <Select
-          value={found.encoding}
-          label={w('encoding')}
-          hideLabel
-          options={ENCODINGS}
-          testid="import-encoding"
-          onchange={decodeAs}
-        />
-      {/if}
       <span class="sm dim">{traits.join(', ')}</span>
     </div>
   </FormRow>
   {#if found.omitted.length > 0}
-    <p class="sm dim left-out" data-testid="import-left-out">
+    <p class="sm dim note" data-testid="import-left-out">
       {w('leftOut', { names: found.omitted.map((what) => localize(what)).join(', ') })}
     </p>
   {/if}
@@ -137,7 +142,7 @@ function putBefore(): void {
     align-items: center;
     gap: var(--s-2);
   }
-  .left-out {
+  .note {
     overflow-wrap: anywhere;
   }
 </style>

@@ -17,19 +17,15 @@ interface Props {
 /** Shows what each possible reading of a file would import, and lets the user choose one. */
 const { question, onchoose }: Props = $props();
 const w = useMessages(keysTransferMessages);
-
-const { about, readings } = $derived(question);
-const nameOf = ({ format, encoding }: ImportReading) =>
-  about === 'format' ? w(format) : encoding.toUpperCase();
 </script>
 
-<Notice tone="warn" testid="import-doubt">{w(about === 'format' ? 'whichFormat' : 'whichEncoding')}</Notice>
+<Notice tone="warn" testid="import-doubt">{w('whichFormat')}</Notice>
 <ul class="readings" data-testid="import-choices">
-  {#each readings as reading (reading[about])}
-    <li aria-label={nameOf(reading)} data-testid="import-reading-{reading[about]}">
+  {#each question.readings as reading (reading.format)}
+    <li aria-label={w(reading.format)} data-testid="import-reading-{reading.format}">
       <div class="content">
         <div class="head">
-          <span class="med">{nameOf(reading)}</span>
+          <span class="med">{w(reading.format)}</span>
           <span class="sm dim">{w('keys', { n: reading.count })}</span>
           {#if reading.faultCount > 0}
             <span class="sm t-warn">{w('faults', { n: reading.faultCount })}</span>

@@ -75,7 +75,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
 
   /** Whether the user has yet to choose the format or the encoding. */
   get isAmbiguous(): boolean {
-    return this.found?.question !== undefined;
+    return this.found?.question !== undefined || this.found?.needsEncoding === true;
   }
 
   /** Whether the file is being uploaded or parsed. */

@@ -62,7 +62,8 @@ const en = {
   whichFormat:
     'The format of the file is unclear. Choose the reading that shows the right keys and values.',
   whichEncoding:
-    'The encoding of the file is unclear. Choose the reading that shows the right text.',
+    'Line {line}: {cause}. Choose the encoding of the file, and check the text in the preview.',
+  example: 'Example in this encoding: {entry}',
   useReading: 'Read this way',
   otherReading: 'None of these',
   chooseOther: 'Choose another…',
@@ -169,7 +170,8 @@ const zh: Translation<typeof en> = {
   workbench: 'etcd-workbench（十六进制）',
   dbx: 'dbx 的 JSON',
   whichFormat: '无法确定文件的格式。请选择键和值显示正确的读取方式。',
-  whichEncoding: '无法确定文件的编码。请选择文本显示正确的读取方式。',
+  whichEncoding: '第 {line} 行：{cause}。请选择文件的编码，并在预览中检查文本。',
+  example: '按此编码读取的示例：{entry}',
   useReading: '按此读取',
   otherReading: '都不对',
   chooseOther: '选择其他…',

@@ -1,10 +1,11 @@
-/** Chooses the encoding and the format of a file, or prepares the question if the evidence does not settle them. */
+/** Chooses the format of a file, or prepares the question if the evidence does not settle it. */
 import type { ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportQuestion } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { formatOfRecord } from '../entry.ts';
 import { jsonShape } from '../json-layout.ts';
-import { ParseError, type TextFile } from '../text.ts';
+import { ParseError } from '../parse-error.ts';
+import type { TextFile } from '../text.ts';
 import { distinct, MAX_MISFITS, previews, type Reading, tryReading } from './readings.ts';
 import { formatsOf, isValidAs } from './recognize.ts';
 import { usualFormat } from './usual-format.ts';
@@ -15,19 +16,6 @@ export interface FormatChoice {
   /** Much rarer formats that also fit, and give different keys. */
   others?: ImportFormat[];
   question?: ImportQuestion;
-}
-
-/** Returns null if the decodings of a file give the same keys, as when they differ only in comments. Throws ParseError. */
-export function encodingQuestion(
-  files: readonly TextFile[],
-  given: ImportFormat | null,
-): ImportQuestion | null {
-  const [first] = files;
-  if (first === undefined || first.invalidLine === undefined) return null;
-  const format = given ?? chooseFormat(first).format;
-  const readings = distinct(files.map((file) => tryReading(file, format)));
-  if (readings.length === 1 && files.length > 1) return null;
-  return { about: 'encoding', readings: previews(readings) };
 }
 
 /** Throws ParseError. */
@@ -63,5 +51,5 @@ export function mayHaveBase64Values(file: TextFile): boolean {
 function ask(readings: readonly Reading[]): FormatChoice {
   const [first] = readings;
   if (first === undefined) throw new ParseError(1, importsMessage('unknownFormat').text);
-  return { format: first.format, question: { about: 'format', readings: previews(readings) } };
+  return { format: first.format, question: { readings: previews(readings) } };
 }

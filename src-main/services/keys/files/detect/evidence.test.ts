@@ -1,30 +1,16 @@
 // @module-tag integration
-/** A format or an encoding is used only on evidence. Otherwise the user is asked, with a preview of each reading. */
+/** A format is used only on evidence. Otherwise the user is asked, with a preview of each reading. */
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
+import type { ImportFormat } from '#contract/keys/file-formats.ts';
 import { pairs, read } from '../testing/read.ts';
 import { keyWriter } from '../write-keys.ts';
 import { questionText } from './question-text.ts';
 
-/** Encodes text by inverting the decoder. */
-function encoded(text: string, encoding: ImportEncoding): Buffer {
-  const codes = new Map<string, number[]>();
-  const add = (...bytes: number[]) => {
-    const char = new TextDecoder(encoding).decode(Uint8Array.from(bytes), { stream: true });
-    if (!codes.has(char)) codes.set(char, bytes);
-    return char;
-  };
-  for (let first = 0xff; first >= 0; first--) {
-    if (add(first) === '') for (let second = 0x40; second < 0xff; second++) add(first, second);
-  }
-  return Buffer.from([...text].flatMap((char) => codes.get(char) ?? expect.unreachable(char)));
-}
-
 function previewsOf(content: string | Buffer): Record<string, string[]> {
-  const { about, readings } = read(content).question ?? expect.unreachable('no question');
+  const { readings } = read(content).question ?? expect.unreachable('no question');
   return Object.fromEntries(
-    readings.map((one) => [one[about], one.sample.map(({ key, value }) => `${key} = ${value}`)]),
+    readings.map((one) => [one.format, one.sample.map(({ key, value }) => `${key} = ${value}`)]),
   );
 }
 
@@ -39,6 +25,7 @@ describe('format detection', () => {
     ['host,localhost\nport,80\nttl,5\n', { host: 'localhost', port: '80', ttl: '5' }],
     ['site_name,Shop\nport,80\nttl,5\n', { site_name: 'Shop', port: '80', ttl: '5' }],
     ['env,default\n', { env: 'default' }],
+    ['log_dir,/var/log\ntmp_dir,/tmp\n', { log_dir: '/var/log', tmp_dir: '/tmp' }],
     ['Mode\nMy Shop\nUrl\neu\n', { Mode: 'My Shop', Url: 'eu' }],
     ['mode,fast\nport,80\nretries,3\n', { mode: 'fast', port: '80', retries: '3' }],
     ['color,en\nhost,30s\ntheme,5432\n', { color: 'en', host: '30s', theme: '5432' }],
@@ -76,6 +63,7 @@ describe('format detection', () => {
     ['app/dsn:host=db\napp/port:1\n', 'pairs', 'app/dsn = host=db'],
     ['app/dsn:host=db\napp/opts:a=1\n', 'pairs', 'app/dsn = host=db'],
     ['host:db1\n', 'pairs', 'host = db1'],
+    ['Köln,/shop/city\n8080,/shop/port\n', 'rows', 'Köln = /shop/city'],
     ['host:db1\nport:5432\n', 'pairs', 'host = db1'],
     ['/app/host db1\n/app/port 5432\n', 'properties', '/app/host = db1'],
     ['host\nname\nport\nuser\n', 'lines', 'host = name'],
@@ -141,75 +129,6 @@ describe('format detection', () => {
       [`d = …${'x'.repeat(16)}`],
       [`d = …${'x'.repeat(16)} # note`],
     ]);
-  });
-});
-
-describe('encoding detection', () => {
-  it.each<[ImportEncoding, string]>([
-    ['windows-1252', 'Müller'],
-    ['windows-1252', 'crème brûlée à la façon d’Hélène – 12 €'],
-    [
-      'windows-1252',
-      '¿Qué tal, señor? São Paulo, Ærø, Ångström, così, “naïve” 20 °C, 5 m², © Acme™',
-    ],
-    ['windows-1252', 'að'],
-    ['windows-1252', 'Größe äöü ÄÖÜ ß'],
-    ['windows-1250', 'Wrocław, Łódź i Gdańsk'],
-    ['windows-1250', 'Příliš žluťoučký kůň'],
-    ['iso-8859-2', 'Śląsk, Wąchock, Świnoujście'],
-    ['windows-1254', 'İstanbul, Eskişehir, Diyarbakır, Muğla'],
-    ['macintosh', 'Müller, Größe, café, España'],
-    ['windows-1251', 'Привет, мир'],
-    ['koi8-r', 'Привет, мир'],
-    ['windows-1253', 'Καλημέρα κόσμε'],
-    ['gb18030', '欢迎使用配置中心'],
-    ['big5', '歡迎使用設定中心'],
-    ['shift_jis', '東京の設定ファイル'],
-    ['euc-kr', '서울 설정 파일'],
-  ])('detects %s in %j', (encoding, text) => {
-    const found = read(encoded(`key\tvalue\n/a\t${text}\n`, encoding));
-    expect(found).toMatchObject({ encoding, faults: [], keys: [{ key: '/a', value: text }] });
-  });
-
-  it.each<[ImportEncoding, string]>([
-    ['windows-1250', 'Wrocław'],
-    ['windows-1250', 'Plzeň'],
-    ['windows-1250', 'Győr'],
-    ['windows-1250', 'Müller, Größe, Köln, Wrocław'],
-    ['windows-1254', 'Diyarbakır'],
-    ['macintosh', 'café'],
-    ['big5', '台北'],
-  ])('asks about %s in %j, and stages nothing', (encoding, text) => {
-    const content = encoded(`/ascii;1\n/city;${text}\n`, encoding);
-    expect(read(content)).toMatchObject({
-      question: { about: 'encoding' },
-      keys: [],
-      faultCount: 1,
-    });
-    expect(previewsOf(content)[encoding]).toEqual([`/city = ${text}`]);
-    expect(pairs(read(content, null, '', { encoding }))[1]).toEqual(['/city', text]);
-  });
-
-  it('names another encoding that fits a short Western reading as well', () => {
-    const { keys, warnings } = read(encoded('A=langelį\n', 'windows-1257'));
-    expect(keys).toMatchObject([{ value: 'langelá' }]);
-    expect(warnings).toEqual([expect.stringContaining('"langelį" (windows-1257)')]);
-    expect(read(encoded('A=Müller\n', 'windows-1252')).warnings).toEqual([]);
-  });
-
-  it('does not ask if only a comment depends on the encoding', () => {
-    const found = read(encoded('# Wrocław\nA=1\n', 'windows-1250'));
-    expect(found).toMatchObject({ faults: [], keys: [{ key: 'A', value: '1' }] });
-  });
-
-  it('notices a foreign letter after thousands of Western words', () => {
-    const rows = Array.from({ length: 3_000 }, (_, i) => `/k${i};Müller${i}\n`).join('');
-    expect(read(encoded(`${rows}/z;Wrocław\n`, 'windows-1250')).question?.about).toBe('encoding');
-  });
-
-  it('does not read UTF-8 within Western text as Windows-1252', () => {
-    const western = encoded('A=Müller Größe Köln Käse Bär Tür schön für\n', 'windows-1252');
-    expect(read(Buffer.concat([western, Buffer.from('B=café\n')])).keys).toEqual([]);
   });
 });
 

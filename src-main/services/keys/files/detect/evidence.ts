@@ -1,7 +1,7 @@
 /** Any text can be cut into pairs of lines or cells. These checks find out whether the result resembles keys and values. */
 import type { Parsed } from '../entry.ts';
+import { ParseError } from '../parse-error.ts';
 import { isSettingName } from '../table-header.ts';
-import { ParseError } from '../text.ts';
 
 export interface Pair {
   key: string;
@@ -51,6 +51,14 @@ export function hasNames(pairs: readonly Pair[]): boolean {
 /** Returns whether most keys already contain a value, as in `app/hosts:a` from `app/hosts:a,b`. */
 export function hasColonPairs(pairs: readonly Pair[]): boolean {
   return isMost(pairs, ({ key }) => /^[^/:]+\/[^:]*:/.test(key));
+}
+
+/** Returns whether the keys may be in the second column: all values are paths, and the keys name no settings. */
+export function mayBeSwapped(pairs: readonly Pair[]): boolean {
+  const hasPathValues = pairs.every(
+    ({ key, value }) => value.startsWith('/') && !key.includes('/'),
+  );
+  return hasPathValues && !isMost(pairs, ({ key }) => isSettingName(key));
 }
 
 function isSorted(pairs: readonly Pair[]): boolean {

@@ -21,13 +21,12 @@ export const FORMAT_NAMES: Readonly<Record<ImportFormat, string>> = {
   dbx: "dbx's JSON bundle",
 };
 
-/** `optionPrefix` is what precedes `format` and `encoding` in the command's options. */
-export function questionText({ about, readings }: ImportQuestion, optionPrefix: string): string {
+/** `optionPrefix` is what precedes `format` in the command's option. */
+export function questionText({ readings }: ImportQuestion, optionPrefix: string): string {
   const counted = (n: number, noun: string) => `${n} ${noun}${n === 1 ? '' : 's'}`;
-  const lines = readings.flatMap((reading) => {
-    const { format, count, faultCount, sample } = reading;
+  const lines = readings.flatMap(({ format, count, faultCount, sample }) => {
     const facts = [
-      ...(about === 'format' ? [FORMAT_NAMES[format]] : []),
+      FORMAT_NAMES[format],
       counted(count, 'key'),
       ...(faultCount > 0 ? [counted(faultCount, 'error')] : []),
     ];
@@ -35,7 +34,7 @@ export function questionText({ about, readings }: ImportQuestion, optionPrefix: 
       const shown = isMaskedInLists(key, value) ? '(masked)' : displayBytes(value);
       return `      ${displayBytes(key)} = ${shown}`;
     });
-    return [`  ${optionPrefix}${about} ${reading[about]} (${facts.join(', ')})`, ...keys];
+    return [`  ${optionPrefix}format ${format} (${facts.join(', ')})`, ...keys];
   });
   return lines.join('\n');
 }

@@ -5,7 +5,8 @@ import { wholeCharacters } from '#common/values/preview.ts';
 import type { ImportFormat } from '#contract/keys/file-formats.ts';
 import { IMPORT_SAMPLE_BYTES, type ImportReading } from '#contract/keys/transfer.ts';
 import type { FileEntry, Parsed } from '../entry.ts';
-import { ParseError, type TextFile } from '../text.ts';
+import { ParseError } from '../parse-error.ts';
+import type { TextFile } from '../text.ts';
 import { readAs } from './recognize.ts';
 
 /** Trying an unlikely format stops once invalid entries outnumber valid ones by this much. */
@@ -81,9 +82,9 @@ export function previews(readings: readonly Reading[]): ImportReading[] {
     if (row.every((entry) => entry === undefined)) break;
     if (row.length === 1 || row.some((entry) => !isSame(entry, row[0]))) rows.push(row);
   }
-  return readings.map(({ file, format, count, faultCount }, i) => {
+  return readings.map(({ format, count, faultCount }, i) => {
     const sample = rows.flatMap((row) => (row[i] ? [sampleOf(row[i], sharedStart(row))] : []));
-    return { format, encoding: file.encoding, count, faultCount, sample };
+    return { format, count, faultCount, sample };
   });
 }
 

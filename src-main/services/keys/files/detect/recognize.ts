@@ -5,6 +5,8 @@ import { keysMessage } from '#messages/keys.ts';
 import { formatOfRecord, type Parsed } from '../entry.ts';
 import { jsonShape } from '../json-layout.ts';
 import { jsonOpening, plainDocument } from '../json-text.ts';
+import { linesOf } from '../lines.ts';
+import { ParseError } from '../parse-error.ts';
 import { readDbxBundle } from '../read-dbx.ts';
 import { readEnv } from '../read-env.ts';
 import { readJson, readNestedJson } from '../read-json.ts';
@@ -13,8 +15,15 @@ import { readAlternating, readColonPairs, readProperties } from '../read-names.t
 import { namedDelimiter, readTable, tableShape } from '../read-table.ts';
 import { readWorkbench } from '../read-workbench.ts';
 import { readYaml } from '../read-yaml.ts';
-import { linesOf, ParseError, type TextFile } from '../text.ts';
-import { alternates, firstPairs, hasColonPairs, hasNames, isPathList } from './evidence.ts';
+import type { TextFile } from '../text.ts';
+import {
+  alternates,
+  firstPairs,
+  hasColonPairs,
+  hasNames,
+  isPathList,
+  mayBeSwapped,
+} from './evidence.ts';
 import { judgeWorkbench } from './workbench-evidence.ts';
 
 const YAML_START =
@@ -107,7 +116,8 @@ function byShape(file: TextFile, most: Most): ImportFormat[] | null {
   if (table !== null) {
     const pairs = firstPairs(readAs(file, 'rows'));
     // Rows with more than two cells yield only errors, which explain what to do.
-    if (pairs.length > 0 && (!hasNames(pairs) || hasColonPairs(pairs))) return null;
+    if (pairs.length > 0 && (!hasNames(pairs) || hasColonPairs(pairs) || mayBeSwapped(pairs)))
+      return null;
     const formats: ImportFormat[] = table.verdict === 'entry' ? ['rows'] : ['csv', 'rows'];
     return table.isRegular ? formats : [...formats, 'lines'];
   }

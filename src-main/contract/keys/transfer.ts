@@ -94,8 +94,6 @@ export const KEY_TRANSFER_STREAMS = {
       /** Like `acceptsDenial` of the other previews. A key that the user may not read counts as new. */
       listsForbidden: z.boolean().optional(),
       listsAll,
-      /** Leaves the summaries of the sample to `keys.importSummaries`, because most of its rows are never seen. */
-      defersSummaries: z.boolean().optional(),
     }),
     output: gives<ImportCheck>(),
     effect: 'read',

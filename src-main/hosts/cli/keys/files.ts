@@ -208,7 +208,7 @@ async function checked(
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
   let check: ImportCheck | undefined;
-  const options = { listsForbidden: true, defersSummaries: true };
+  const options = { listsForbidden: true };
   await client.follow('keys.importCheck', { clusterId, ...input, ...options }, (item) => {
     check = item;
     if (item.file === null) status.show('Reading the file', item.read, 1);

@@ -109,7 +109,6 @@ export class BulkOperations implements Disposable {
       except,
       listsForbidden,
       listsAll,
-      decoder,
       ...choice
     }: { id: string } & CheckedRules & ReadingChoice,
     sink: StreamSink<ImportCheck>,
@@ -119,7 +118,7 @@ export class BulkOperations implements Disposable {
       readAndCheck(
         this.#etcd,
         read,
-        { overwrite, keepsLeases, isOwnPast, except, listsForbidden, listsAll, decoder },
+        { overwrite, keepsLeases, isOwnPast, except, listsForbidden, listsAll },
         signal,
         this.#retry.clock,
         RoleCheck.begin(this.#access),

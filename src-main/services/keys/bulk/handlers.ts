@@ -62,13 +62,8 @@ export function bulkHandlers(
       },
       'keys.importCheck': {
         mode: 'latest',
-        open: ({ clusterId, defersSummaries, ...input }, sink) => {
-          const { bulk, values } = cluster({ clusterId });
-          return bulk.checkImport(
-            { ...input, decoder: defersSummaries ? undefined : values },
-            sink,
-          );
-        },
+        open: ({ clusterId, ...input }, sink) =>
+          cluster({ clusterId }).bulk.checkImport(input, sink),
       },
       'keys.importRun': {
         mode: 'latest',

@@ -4,7 +4,7 @@ import type { Change } from '#common/changes/summary-search.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
-import { type Decoder, plainSummaryOf, summaryOf } from '#common/values/summary.ts';
+import { plainSummaryOf } from '#common/values/summary.ts';
 import { isTooLarge } from '#common/values/summary-sizes.ts';
 import {
   IMPORT_SAMPLE_BYTES,
@@ -51,8 +51,6 @@ export interface CheckedRules extends ImportRules {
   except?: readonly Uint8Array[] | undefined;
   listsForbidden?: boolean | undefined;
   listsAll?: boolean | undefined;
-  /** Decodes and masks values. Without it, the summaries of the samples are deferred. */
-  decoder?: Decoder | undefined;
 }
 
 interface ImportWork extends ImportChoice {
@@ -157,9 +155,8 @@ export async function* checkImport(
       );
       if (sample === null || found.present === null) continue;
       const values = { before: found.present.value, after: found.entry.value };
-      if (choice.decoder) sample.summary = await summaryOf(choice.decoder, key, values);
-      // A value that is too large gets only its size, so it need not be kept.
-      else if (isTooLarge(values)) sample.summary = plainSummaryOf(key, values);
+      // Most rows are never seen, so summaries are deferred. A value that is too large gets only its size.
+      if (isTooLarge(values)) sample.summary = plainSummaryOf(key, values);
       else
         deferred.set(nameOf(key), { key, before: Buffer.from(values.before), after: values.after });
     }

@@ -169,7 +169,6 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       encoding,
       skipLeased,
       listsForbidden: true,
-      defersSummaries: true,
     };
     this.task.run(this.client, 'keys.importCheck', input, {
       ...handlers,

@@ -168,7 +168,7 @@ async function compare(
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
   let last: ImportCheck | undefined;
-  const input = { clusterId, id, ...rules, listsForbidden: true, defersSummaries: true };
+  const input = { clusterId, id, ...rules, listsForbidden: true };
   await client.follow('keys.importCheck', input, (item) => {
     last = item;
     status.show(`Comparing ${countKeys(item.total)}`, item.looked, item.total);

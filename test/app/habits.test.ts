@@ -14,7 +14,7 @@ const SILENT = { out() {}, err() {}, write: async () => true };
 /** Every other subcommand of `keys` changes keys, so a new one is checked without being named here. */
 const CHANGE_NO_KEYS = [
   ...['list', 'get', 'search', 'history', 'usage', 'changes', 'diff', 'watch', 'export'],
-  ...['manifests', 'operations', 'cancel', 'forget', 'put-away'],
+  ...['manifests', 'operations', 'cancel', 'forget'],
 ];
 /** More than any sample of a preview. */
 const KEYS = Array.from({ length: 230 }, (_, i) => `/routes/${String(i).padStart(3, '0')}`);

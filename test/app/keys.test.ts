@@ -144,7 +144,7 @@ describe('a bulk operation', inFull, () => {
     expect(await undo.exit).toMatchObject({ code: 1 });
     expect((await run(['keys', 'cancel', 'b3'])).stderr).toContain('b3 is not running');
     // The released name is an alias of `resume`.
-    expect(await run(['keys', 'go-on', 'b3'])).toMatchObject({ code: 0 });
+    expect(await run(['keys', 'resume', 'b3'])).toMatchObject({ code: 0 });
     expect(await count()).toBe(0);
   });
 });

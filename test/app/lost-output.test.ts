@@ -57,7 +57,6 @@ const ON_KEYS: Row[] = [
   ['keys undo', 'OPERATION', CHANGED],
   ['keys operations', '', INCOMPLETE],
   ['keys forget', 'OPERATION', CHANGED],
-  ['keys put-away', 'OPERATION', CHANGED],
   ['leases', '', INCOMPLETE],
   ['requests', '--own', INCOMPLETE],
   ['status', '', INCOMPLETE],
@@ -126,7 +125,7 @@ const AS_PROCESS: Row[] = [
 ];
 
 /** These have a test of their own below. */
-const INTERRUPTING = ['keys cancel', 'keys resume', 'keys go-on'];
+const INTERRUPTING = ['keys cancel', 'keys resume'];
 /** These print nothing: their program inherits stdout, and they pass on its exit code. */
 const WRAPPERS = ['run', 'exec'];
 
@@ -238,7 +237,7 @@ describe('with an output that cannot be written', () => {
     expectAllToFail(ON_CLUSTERS, inDataFolder),
   );
 
-  it.for(['resume', 'go-on'])('keys cancel and keys %s fail', inFull, async (verb) => {
+  it('keys cancel and keys resume fail', inFull, async () => {
     const lines = Array.from({ length: 3_000 }, (_, i) => `{"key":"/many/${i}","value":""}\n`);
     writeFileSync(join(dir, 'many.jsonl'), lines.join(''));
     await runInProcess(['keys', 'import', join(dir, 'many.jsonl'), ...onFirst]);
@@ -256,7 +255,7 @@ describe('with an output that cannot be written', () => {
       return false;
     });
     expectFailure((await cancelled) ?? { code: 0, stderr: '' }, CHANGED);
-    const resumed = await withFullOutput(['keys', verb, await newestOperation(), ...onFirst]);
+    const resumed = await withFullOutput(['keys', 'resume', await newestOperation(), ...onFirst]);
     expectFailure(resumed, CHANGED);
   });
 

@@ -120,7 +120,7 @@ describe('no copy of an imported file remains', inFull, () => {
         const keys = (verb: string) => raftdeck(['keys', verb, 'b1', '--data-dir', dataDir]).exit;
         const stderr = expect.stringContaining('cannot read the journal');
         expect(await keys('undo')).toMatchObject({ code: 1, stderr });
-        expect(await keys('put-away')).toMatchObject({ code: 0 });
+        expect(await keys('forget')).toMatchObject({ code: 0 });
         await startApp();
       },
     ],

@@ -79,7 +79,7 @@ heldTest(
     await expect.poll(() => counts(client)).toEqual([KEYS - 1, 1]);
     const rows = page.getByTestId('history-entry');
     await expect(rows.nth(1)).toHaveAttribute('data-state', 'partlyUndone');
-    await page.getByTestId('operation-put-away').click();
+    await page.getByTestId('operation-forget').click();
     await expect(rows).toHaveCount(0);
   },
 );
@@ -113,7 +113,7 @@ test('a move can be resumed after the app was killed', inFull, async () => {
   await goTo(app.page, 'keys');
   await expect(app.page.getByTestId('operations-notice')).toContainText('was interrupted');
   await app.page.getByTestId('operations-show').click();
-  await app.page.getByTestId('operation-go-on').click();
+  await app.page.getByTestId('operation-resume').click();
   await app.page.getByTestId('guard-name').fill('dev');
   await app.page.keyboard.press('Enter');
   await expect(app.page.getByTestId('history-detail')).toHaveAttribute('data-state', 'done');

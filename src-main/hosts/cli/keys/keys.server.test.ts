@@ -259,11 +259,8 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
     const broken = await imported('{"key":"/f/d"}\n');
     expect(broken).toMatchObject({ code: 1, stdout: '' });
     expect(broken.stderr).toContain('line 1: the field "value" is missing');
-    for (const flag of ['--skip-errors', '--skip-faults']) {
-      const key = `/g/${flag}`;
-      await imported(`${file({ [key]: '1' })}{"key":"/g/d"}\n`, flag);
-      expect(await result('get', key)).toBe('1\n');
-    }
+    await imported(`${file({ '/g/a': '1' })}{"key":"/g/d"}\n`, '--skip-errors');
+    expect(await result('get', '/g/a')).toBe('1\n');
   });
 
   it('overwrites nothing from a file without keys or without values', async () => {

@@ -54,17 +54,7 @@ const OPERATION_HELP = 'an operation id from raftdeck keys operations, e.g. b12'
 const DRY_RUN_HELP = 'show what would change, without writing';
 const PREFIX_HELP = 'only keys with this prefix';
 /** These commands change keys too, so a script can pass --yes to all of them. */
-const NEVER_PROMPTING = [
-  'put',
-  'restore',
-  'copy',
-  'move',
-  'lease',
-  'import',
-  'undo',
-  'resume',
-  'go-on',
-];
+const NEVER_PROMPTING = ['put', 'restore', 'copy', 'move', 'lease', 'import', 'undo', 'resume'];
 const revision = integer(0, Number.MAX_SAFE_INTEGER);
 const count = integer(1, Number.MAX_SAFE_INTEGER);
 
@@ -279,7 +269,6 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     )
     .option('--skip-leased', 'leave out keys that had a lease, such as locks')
     .option('--skip-errors', 'import the valid entries of a file that has errors')
-    .addOption(new Option('--skip-faults').implies({ skipErrors: true }).hideHelp())
     .option('--overwrite', 'replace existing values')
     .option('--except <key>', 'invert --overwrite for this key; may be repeated', severalNonEmpty)
     .option('--dry-run', DRY_RUN_HELP)
@@ -311,24 +300,19 @@ function addOperations(keys: Command, output: Output, report: Report): void {
     .action(async (id: string, flags: OperationFlags) => {
       report(await (await load()).undoOperation(id, flags, output));
     });
-  // The second name of each pair is the released one. It keeps working, but the help does not show it.
-  for (const name of ['resume', 'go-on']) {
-    common(keys.command(name, { hidden: name !== 'resume' }))
-      .description('resume an interrupted operation')
-      .option('--no-download', NO_DOWNLOAD_HELP)
-      .argument('<id>', OPERATION_HELP)
-      .action(async (id: string, flags: OperationFlags) => {
-        report(await (await load()).resumeOperation(id, flags, output));
-      });
-  }
-  for (const name of ['forget', 'put-away']) {
-    common(keys.command(name, { hidden: name !== 'forget' }))
-      .description('delete an operation and its undo data')
-      .argument('<id>', OPERATION_HELP)
-      .action(async (id: string, flags: OperationFlags) => {
-        report(await (await load()).forgetOperation(id, flags, output));
-      });
-  }
+  common(keys.command('resume'))
+    .description('resume an interrupted operation')
+    .option('--no-download', NO_DOWNLOAD_HELP)
+    .argument('<id>', OPERATION_HELP)
+    .action(async (id: string, flags: OperationFlags) => {
+      report(await (await load()).resumeOperation(id, flags, output));
+    });
+  common(keys.command('forget'))
+    .description('delete an operation and its undo data')
+    .argument('<id>', OPERATION_HELP)
+    .action(async (id: string, flags: OperationFlags) => {
+      report(await (await load()).forgetOperation(id, flags, output));
+    });
 }
 
 /** Adds the flags that select a cluster, its credentials and the output format. */

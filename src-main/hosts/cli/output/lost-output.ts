@@ -10,7 +10,7 @@ const CHANGING = [
   /^storage (?!growth$)/,
   /^clusters (?!list$|status$)/,
   /^connections (?!list$|test$|export$)/,
-  /^keys (put|restore|revert|copy|move|delete|lease|import|cancel|undo|resume|go-on|forget|put-away)$/,
+  /^keys (put|restore|revert|copy|move|delete|lease|import|cancel|undo|resume|forget)$/,
 ];
 /** A lost report is repeated on stderr up to this length. */
 const MAX_REPORT_CHARS = 4_096;

@@ -102,12 +102,12 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
   {/if}
   <footer>
     {#if operation.canGoOn}
-      <Button size="sm" variant="primary" disabled={refusal !== null} title={refusal ?? undefined} testid="operation-go-on" onclick={() => model.resume(id)}>{w('resume')}</Button>
+      <Button size="sm" variant="primary" disabled={refusal !== null} title={refusal ?? undefined} testid="operation-resume" onclick={() => model.resume(id)}>{w('resume')}</Button>
     {/if}
     {#if isRunning}
       <Button size="sm" testid="operation-cancel" onclick={() => void model.cancel(id)}>{w('cancel')}</Button>
     {:else if !model.isNeeded(operation)}
-      <Button size="sm" testid="operation-put-away" onclick={() => void model.forget(id)}>{w('forget')}</Button>
+      <Button size="sm" testid="operation-forget" onclick={() => void model.forget(id)}>{w('forget')}</Button>
       <p class="xs faint">{retention}</p>
     {/if}
   </footer>

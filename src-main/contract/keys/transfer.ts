@@ -113,7 +113,7 @@ export const KEY_TRANSFER_STREAMS = {
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).default([]),
       revision,
       /** Skips entries with errors. Otherwise a file with errors is not imported at all. */
-      skipFaults: z.boolean().default(false),
+      skipErrors: z.boolean().default(false),
       /** Names the operation in the list. */
       fileName: z.string().max(4_096).optional(),
       stays,

@@ -96,7 +96,7 @@ it('copied delete, undo, export and import commands contain only the necessary f
         except: [utf8Encode('/ü')],
         format: 'etcdctl',
         to: utf8Encode('/b/'),
-        skipFaults: true,
+        skipErrors: true,
       }),
       `import --cluster dev --escapes --format etcdctl --to /b/ --skip-errors --overwrite --except '/\\xc3\\xbc' a.jsonl`,
     ],

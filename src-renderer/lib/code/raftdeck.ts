@@ -27,7 +27,7 @@ export interface ImportRule {
   encoding?: string | undefined;
   /** The prefix to add to each key. */
   to: Uint8Array;
-  skipFaults: boolean;
+  skipErrors: boolean;
 }
 
 /** Bytes are a key or part of a key. A string is an argument that needs no key escapes. */
@@ -77,13 +77,13 @@ export function exportCommand(
 export function importCommand(
   target: CommandTarget,
   file: string,
-  { overwrite, except, format, encoding, to, skipFaults }: ImportRule,
+  { overwrite, except, format, encoding, to, skipErrors }: ImportRule,
 ): ShellText {
   const options: KeysWord[] = [
     ...(format === null ? [] : ['--format', format]),
     ...(encoding === undefined ? [] : ['--encoding', encoding]),
     ...(to.length === 0 ? [] : ['--to', to]),
-    ...(skipFaults ? ['--skip-errors'] : []),
+    ...(skipErrors ? ['--skip-errors'] : []),
     ...(overwrite ? ['--overwrite'] : []),
     ...except.flatMap((key) => ['--except', key]),
   ];

@@ -94,7 +94,7 @@ async function importStaged(
   flags: ImportFlags,
   output: Output,
 ): Promise<number> {
-  const { overwrite = false, skipErrors: skipFaults = false } = flags;
+  const { overwrite = false, skipErrors = false } = flags;
   const except = (flags.except ?? []).map((word) => parseArgument(word, flags));
   const prefix = parseArgument(flags.to ?? '', flags);
   const { encoding, skipLeased } = flags;
@@ -114,7 +114,7 @@ async function importStaged(
     output.err(`${[describeFormat(check.file), ...notes].join('\n')}\n`);
   }
   if (check.faultCount > 0) {
-    if (!skipFaults) throw invalidFile(check);
+    if (!skipErrors) throw invalidFile(check);
     output.err(`Skipped: ${errorsOf(check)}\n`);
   }
   const results = check.sample.map(({ key }) => key);
@@ -139,7 +139,7 @@ async function importStaged(
   }
   requirePermitted(check);
   const { revision, adds, changes } = check;
-  const input = { clusterId: target.clusterId, id, overwrite, except, revision, skipFaults };
+  const input = { clusterId: target.clusterId, id, overwrite, except, revision, skipErrors };
   // Without --overwrite, the keys in `except` are the ones that are overwritten.
   const chosen = overwrite ? 0 : except.length;
   const skipped = Math.max(0, check.kept - chosen);

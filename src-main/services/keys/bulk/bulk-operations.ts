@@ -53,7 +53,7 @@ const STOP_POLL_MS = 20;
 interface ImportRunInput extends ImportChoice {
   id: string;
   /** Imports the valid entries of a file that has errors. */
-  skipFaults?: boolean;
+  skipErrors?: boolean;
   fileName?: string | undefined;
 }
 
@@ -141,12 +141,12 @@ export class BulkOperations implements Disposable {
 
   /** Starts importing a staged file. Throws FailedPrecondition while another operation is running. */
   runImport(
-    { id, stays, skipFaults = false, ...choice }: ImportRunInput & Detachable,
+    { id, stays, skipErrors = false, ...choice }: ImportRunInput & Detachable,
     sink: StreamSink<BulkProgress>,
   ): Promise<StreamSource> {
     return this.#start(sink, stays, (role, signal) =>
       this.imports.beginOperation(id, async (file) => {
-        checkReading(file, skipFaults);
+        checkReading(file, skipErrors);
         const { path, count, isNew } = file;
         const all = { ...choice, count, isNew, done: 0 };
         await role.checkSteps(() => importSteps(this.#startupReader, path, all, signal, role.keys));

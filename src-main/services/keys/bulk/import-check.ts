@@ -46,14 +46,14 @@ export async function* readAndCheck(
   yield* checkImport(etcd, await reading, rules, signal, await role);
 }
 
-/** Throws InvalidArgument if the format is ambiguous, or if the file has errors and `skipFaults` is not set. */
-export function checkReading({ choices, faults, faultCount }: StagedKeys, skipFaults: boolean) {
+/** Throws InvalidArgument if the format is ambiguous, or if the file has errors and `skipErrors` is not set. */
+export function checkReading({ choices, faults, faultCount }: StagedKeys, skipErrors: boolean) {
   if (choices.length > 0) {
     const message = keysMessage('ambiguousFormat', { formats: choices.join(' or ') });
     throw failure('InvalidArgument', message, keysMessage('specifyFormat'));
   }
   const [first] = faults;
-  if (first === undefined || skipFaults) return;
+  if (first === undefined || skipErrors) return;
   const location = { line: first.line, cause: first.message };
   const message =
     faultCount > 1

@@ -57,7 +57,7 @@ const intro = $derived.by(() => {
         format: run.format,
         encoding: run.encoding,
         to: typedBytes(run.prefix),
-        skipFaults: run.skipFaults,
+        skipErrors: run.skipErrors,
       })
     : null}
   {run}

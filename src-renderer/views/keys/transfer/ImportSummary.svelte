@@ -47,7 +47,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
       </li>
     {/each}
   </ul>
-  <Checkbox bind:checked={run.skipFaults} testid="import-skip">{w('skipFaults')}</Checkbox>
+  <Checkbox bind:checked={run.skipErrors} testid="import-skip">{w('skipErrors')}</Checkbox>
 {/if}
 {#if run.forbidden.count > 0}
   {@const { count, keys } = run.forbidden}

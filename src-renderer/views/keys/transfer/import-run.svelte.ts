@@ -28,7 +28,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   /** The prefix added to every key, as typed. */
   prefix = $state('');
   /** Whether invalid entries are skipped. Otherwise a file with errors cannot be imported. */
-  skipFaults = $state(false);
+  skipErrors = $state(false);
   /** The ID of the upload in the main process, or empty before a file is opened. */
   #id = '';
   protected override readonly writeAction = 'keys.importRun';
@@ -68,8 +68,8 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   protected get writes(): number {
-    const { check, skipFaults } = this;
-    if (check === null || (check.faultCount > 0 && !skipFaults)) return 0;
+    const { check, skipErrors } = this;
+    if (check === null || (check.faultCount > 0 && !skipErrors)) return 0;
     return this.isAmbiguous || this.forbidden.count > 0 ? 0 : check.adds + this.changes;
   }
 
@@ -100,7 +100,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     this.encoding = undefined;
     this.skipLeased = false;
     this.found = null;
-    this.skipFaults = false;
+    this.skipErrors = false;
     const { clusterId } = this;
     try {
       const { id } = await this.client.call('keys.importOpen', { clusterId, fileName: file.name });
@@ -180,8 +180,8 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   protected openRun(revision: number, handlers: StreamHandlers<'keys.importRun'>): void {
-    const { clusterId, overwrite, skipFaults, fileName } = this;
-    const choice = { overwrite, except: [...this.except], skipFaults };
+    const { clusterId, overwrite, skipErrors, fileName } = this;
+    const choice = { overwrite, except: [...this.except], skipErrors };
     const input = { clusterId, id: this.#id, ...choice, revision, fileName, stays: true };
     this.task.run(this.client, 'keys.importRun', input, handlers);
   }

@@ -242,10 +242,10 @@ export class Chain {
   async #resume(existing: Operation): Promise<void> {
     this.#world.transcript.push(`$ resume ${existing.id}`);
     const { model } = this.#world;
-    const { canGoOn } = this.#shown(existing);
+    const { canResume } = this.#shown(existing);
     // As for a new undo, the list does not show that a later change blocks the undo of a save.
-    const mayBeBlocked = canGoOn && existing.isEdit && model.due(existing).length === 0;
-    const isOffered = isInDoubt(model, existing) || mayBeBlocked ? null : canGoOn;
+    const mayBeBlocked = canResume && existing.isEdit && model.due(existing).length === 0;
+    const isOffered = isInDoubt(model, existing) || mayBeBlocked ? null : canResume;
     const command: Command = (output) => resumeOperation(existing.id, {}, output);
     await this.#operate(command, { planned: null, existing, isOffered });
   }

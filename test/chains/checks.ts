@@ -64,7 +64,7 @@ export function checkRow(
   row: string,
 ): void {
   const { id, written, parent, isFinished, isSuperseded, reverted, inEffect } = operation;
-  const { progress, writesPerKey, canGoOn } = shown;
+  const { progress, writesPerKey, canResume } = shown;
   const [, title = '', count = '', , state = ''] = row.split(/ {2,}/);
   const [least, most] = [Number.parseInt(count, 10), sumOf(count.replace(/\(.*/, ''))];
   assert(least <= written.size && written.size <= most, `the listed count is wrong: ${row}`);
@@ -82,7 +82,7 @@ export function checkRow(
     return;
   }
   if (isSuperseded) {
-    assert(/^(superseded|undone)$/.test(state) && !canGoOn, `it is superseded: ${row}`);
+    assert(/^(superseded|undone)$/.test(state) && !canResume, `it is superseded: ${row}`);
     return;
   }
   const own = isFinished ? 'done' : 'interrupted';
@@ -91,7 +91,7 @@ export function checkRow(
   assert.equal((progress.undone ?? 0) / writesPerKey, reverted, `wrong undone count: ${id}`);
   assert(reverted === 0 || count.endsWith(`(${reverted} undone)`), `wrong undone count: ${row}`);
   if (parent === null || parent.isListed) {
-    assert.equal(canGoOn, !isFinished && reverted === 0, `Resume is wrong: ${row}`);
+    assert.equal(canResume, !isFinished && reverted === 0, `Resume is wrong: ${row}`);
   }
   // A finished undo of a save is not offered again for a key that it skipped, even if that key has returned since.
   const last = operation.undos.at(-1);
@@ -129,6 +129,9 @@ export function checkOffers(
   if (isRefused) assert(error?.hint, `a refusal has no next step: ${error?.message}`);
   for (const [step, verb, id] of `${err} ${error?.hint}`.matchAll(/(undo|resume) (b\d+)/g)) {
     const named = list.find((one) => one.id === id);
-    assert(verb === 'undo' ? named?.progress.canUndo : named?.canGoOn, `impossible step: ${step}`);
+    assert(
+      verb === 'undo' ? named?.progress.canUndo : named?.canResume,
+      `impossible step: ${step}`,
+    );
   }
 }

@@ -33,11 +33,15 @@ export const storedRequest: Reduce = fields(`
   seq atMs node address user userAgent method span lease result effects revision
   requestBytes responseBytes durationMs messages`);
 
-const operationFields = fields('id kind action edit file undoes startedAtMs total state canGoOn');
+const operationFields = fields('id kind action edit file undoes startedAtMs total state');
 const progressFields = fields('changed conflicts uncertain transactions revision ended canUndo');
 
 export function storedOperation(operation: Reply): Reply {
-  return { ...operationFields(operation), progress: progressFields(operation.progress) };
+  return {
+    ...operationFields(operation),
+    canGoOn: operation.canResume,
+    progress: progressFields(operation.progress),
+  };
 }
 
 type Reduce = (reply: Reply) => Reply;

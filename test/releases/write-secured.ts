@@ -89,7 +89,7 @@ async function interrupt(app: AppProgram, name: string, input: object): Promise<
   await app.follow(name, input, ({ transactions }) => transactions > 0);
   const isIdle = ([newest]: Reply) => !newest.isRunning;
   const [newest] = (await app.follow('keys.operations', { clusterId }, isIdle)).at(-1);
-  if (!newest.canGoOn) throw new Error(`${name} finished before it was cancelled. Record again.`);
+  if (!newest.canResume) throw new Error(`${name} finished before it was cancelled. Record again.`);
 }
 
 /** b1 is a finished delete. The command is killed during b2, another delete. */

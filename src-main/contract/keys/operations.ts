@@ -63,9 +63,9 @@ export interface KeyOperation {
   kind: BulkAction['kind'] | 'import' | 'edit' | 'apply' | 'undo' | 'unreadable';
   /** null for an import, an edit or an undo. */
   action: BulkAction | null;
-  /** The first few of the `placeCount` folders and keys that the operation covers. */
-  places: { key: Uint8Array; isPrefix: boolean }[];
-  placeCount: number;
+  /** The first few of the `targetCount` folders and keys that the operation covers. */
+  targets: { key: Uint8Array; isPrefix: boolean }[];
+  targetCount: number;
   /** Set for an edit, and for its undos and redos. If `count` keys were saved together, `key` is the first. */
   edit?: { verb: EditVerb; key: Uint8Array; count?: number };
   /** Set for another operation on one key, and for its undos and redos. MAX_EDITS_KEPT of them are kept, besides the edits. */
@@ -93,7 +93,7 @@ export interface KeyOperation {
   /** The process that runs the operation, if that is not the one that lists it. */
   pid?: number;
   /** The operation can be resumed: it was cancelled or interrupted, and none of its writes is undone. */
-  canGoOn: boolean;
+  canResume: boolean;
   /** The error that stopped the operation, if any. */
   error: string | null;
 }

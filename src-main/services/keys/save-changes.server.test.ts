@@ -73,7 +73,7 @@ it('saves at one revision, keeps leases, and is one operation that can be undone
 
   bulk = new BulkOperations(etcd, folder);
   const listed = await new Promise<KeyOperation[]>((push, end) => bulk.follow({ push, end }));
-  expect(listed).toMatchObject([{ kind: 'edit', placeCount: 3, edit: { count: 3 } }]);
+  expect(listed).toMatchObject([{ kind: 'edit', targetCount: 3, edit: { count: 3 } }]);
   const undone = await undo(result.undoId);
   expect(undone).toMatchObject({ changed: 3, transactions: 1 });
   expect(await contents()).toEqual({ a: 'old', b: 'old' });

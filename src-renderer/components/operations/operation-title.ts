@@ -73,13 +73,13 @@ export function outcomeVerb({ kind, edit, isRedo }: KeyOperation): OutcomeVerb {
 
 function placesText(
   w: W,
-  { places, placeCount, total }: KeyOperation,
+  { targets, targetCount, total }: KeyOperation,
   short: (key: Uint8Array) => string,
 ): string {
-  const [first] = places;
+  const [first] = targets;
   if (first === undefined) return '';
   const place = short(first.key);
-  if (placeCount > 1) return w('andMore', { place, n: placeCount - 1 });
+  if (targetCount > 1) return w('andMore', { place, n: targetCount - 1 });
   if (!first.isPrefix) return place;
   if (first.key.length === 0) return w('everyKey');
   return total === 0 ? w('someBelow', { place }) : w('below', { place, n: total });

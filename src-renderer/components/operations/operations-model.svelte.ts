@@ -75,7 +75,7 @@ export class OperationsModel {
   isNeeded({ id }: KeyOperation): boolean {
     const undos = this.all?.filter(({ undoes }) => undoes === id) ?? [];
     return undos.some(
-      ({ isRunning, canGoOn, progress }) => isRunning || (canGoOn && progress.canUndo),
+      ({ isRunning, canResume, progress }) => isRunning || (canResume && progress.canUndo),
     );
   }
 

@@ -33,8 +33,8 @@ function operation(
     state: ended === 'done' || ended === 'cancelled' ? ended : 'interrupted',
     kind: 'delete',
     action: { kind: 'delete' },
-    places: [{ key: utf8Encode('/a/'), isPrefix: true }],
-    placeCount: 1,
+    targets: [{ key: utf8Encode('/a/'), isPrefix: true }],
+    targetCount: 1,
     undoes: null,
     startedAtMs: 0,
     looked: 5_000,
@@ -42,14 +42,14 @@ function operation(
     progress: { ...PROGRESS, id, ended },
     writesPerKey: 1,
     isRunning: false,
-    canGoOn: ended !== 'done',
+    canResume: ended !== 'done',
     error: null,
     ...change,
   };
 }
 
 const undoing = (id: string, undoes: string, ended: BulkProgress['ended'] = 'done') =>
-  operation(id, ended, { kind: 'undo', action: null, places: [], placeCount: 0, undoes });
+  operation(id, ended, { kind: 'undo', action: null, targets: [], targetCount: 0, undoes });
 
 function setup(...all: KeyOperation[]) {
   const fake = new FakeClient();
@@ -141,11 +141,11 @@ it('the title of an operation names its action and its keys', () => {
     title({ ...undoing('b3', 'b2'), isRedo: true }, undoing('b2', 'b1'), operation('b1')),
   ).toMatch(/^Redo: Delete/);
   expect(title(undoing('b2', 'b1'))).toBe('Undo an operation that was removed from the list');
-  const places = [
+  const targets = [
     { key: from, isPrefix: false },
     { key: to, isPrefix: false },
   ];
-  const off = { places, placeCount: 5, action: { kind: 'lease', lease: null } } as const;
+  const off = { targets, targetCount: 5, action: { kind: 'lease', lease: null } } as const;
   expect(title(operation('b1', 'done', off))).toBe('Detach /m/ and 4 more from their leases');
 });
 

@@ -37,7 +37,7 @@ import type { OperationFile } from './operation-file.ts';
 import { OperationFolder } from './operation-folder.ts';
 import { type ApplyWork, editOf, isRevert, type Work, writesPerKey } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
-import { placesOf, toProgress, toView, unreadableView } from './operation-view.ts';
+import { targetsOf, toProgress, toView, unreadableView } from './operation-view.ts';
 import { remainingWork, stepsToCheck, undoStepsToCheck, unsentUndo } from './operation-work.ts';
 import { type RetryOptions, retryingReader, withRetries } from './retry.ts';
 import { recheckAfterOutage } from './same-cluster.ts';
@@ -133,7 +133,7 @@ export class BulkOperations implements Disposable {
   ): Promise<StreamSource> {
     return this.#start(sink, stays, async (role, signal) => {
       await role.checkSteps(() => bulkSteps(this.#startupReader, request, signal, role.keys));
-      const [first = { key: new Uint8Array() }] = placesOf(request.scope);
+      const [first = { key: new Uint8Array() }] = targetsOf(request.scope);
       const action = await withGrantedLease(this.#etcd, request.action);
       return this.#create({ kind: 'bulk', ...request, action }, first.key);
     });

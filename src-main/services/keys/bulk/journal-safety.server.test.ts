@@ -113,7 +113,7 @@ describe('the journal of an operation', () => {
       await expect(refused('b2')).rejects.toThrow(/cannot read the journal .*b2\.journal/);
     }
     expect(await list()).toMatchObject([
-      { id: 'b2', kind: 'unreadable', canGoOn: false, progress: { canUndo: false } },
+      { id: 'b2', kind: 'unreadable', canResume: false, progress: { canUndo: false } },
       { id: 'b1', kind: 'copy', progress: { canUndo: true } },
     ]);
     expect(await undo('b1')).toMatchObject({ id: 'b3', ended: 'done', changed: 1 });

@@ -1,8 +1,4 @@
-/**
- * Converts a stored bulk operation to the contract's list and progress types. Some released fields have other names
- * than the code: `looked` counts the scanned keys, `left` the remaining keys, `places` are the targets, and `canGoOn` means
- * that the operation can be resumed.
- */
+/** Converts a stored bulk operation to the contract's list and progress types. */
 import { type BulkProgress, type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { NOTHING_DONE } from './bulk-progress.ts';
@@ -43,7 +39,7 @@ export function toView(operation: Operation): KeyOperation {
   const edited =
     work.kind === 'edit' ? editedKeys(header).map((key) => ({ key, isPrefix: false })) : [];
   const count = edit?.keys && { count: edit.keys.length };
-  const targets = work.kind === 'bulk' ? placesOf(work.scope) : edited;
+  const targets = work.kind === 'bulk' ? targetsOf(work.scope) : edited;
   const isUndo = work.kind === 'undo';
   const unprocessed = operation.isFinished ? 0 : operation.unprocessed;
   const scanned = isUndo ? progress.processed : progress.total - progress.unread;
@@ -51,8 +47,8 @@ export function toView(operation: Operation): KeyOperation {
     id,
     kind: work.kind === 'bulk' ? work.action.kind : work.kind,
     action: work.kind === 'bulk' ? work.action : null,
-    places: targets.slice(0, MAX_BULK_SAMPLE),
-    placeCount: targets.length,
+    targets: targets.slice(0, MAX_BULK_SAMPLE),
+    targetCount: targets.length,
     ...(edit === null ? {} : { edit: { verb: edit.verb, key: header.firstKey, ...count } }),
     ...(work.kind === 'import' && work.fileName ? { file: work.fileName } : {}),
     ...(operation.isForOneKey ? { isForOneKey: true } : {}),
@@ -68,7 +64,7 @@ export function toView(operation: Operation): KeyOperation {
     progress: toProgress(operation),
     writesPerKey: writesPerKey(work),
     isRunning,
-    canGoOn: canResume,
+    canResume,
     error: progress.error,
   };
 }
@@ -82,20 +78,20 @@ export function unreadableView({ id, modifiedAtMs, error }: UnreadableOperation)
     startedAtMs: modifiedAtMs,
     error: error.message,
     action: null,
-    places: [],
-    placeCount: 0,
+    targets: [],
+    targetCount: 0,
     undoes: null,
     looked: 0,
     total: 0,
     writesPerKey: 1,
     isRunning: false,
-    canGoOn: false,
+    canResume: false,
     progress: { ...progress, id, ended: 'failed', canUndo: false },
   };
 }
 
 /** Returns the prefixes of a scope, followed by its individual keys. */
-export function placesOf(scope: BulkScope): KeyOperation['places'] {
+export function targetsOf(scope: BulkScope): KeyOperation['targets'] {
   const ranges = scope.kind === 'several' ? scope.ranges : scope.kind === 'prefix' ? [scope] : [];
   const keys = scope.kind === 'prefix' ? [] : scope.keys;
   return [

@@ -79,7 +79,7 @@ describe('a bulk operation interrupted by a restart', () => {
   for (const action of [{ kind: 'delete' } as const, rename('move'), rename('copy')]) {
     it(`is listed and can be resumed: ${action.kind}`, async () => {
       const found = await killedAfter(2, action);
-      expect(found).toMatchObject({ kind: action.kind, total: KEYS, canGoOn: true });
+      expect(found).toMatchObject({ kind: action.kind, total: KEYS, canResume: true });
       expect(found.progress).toMatchObject({ transactions: 2, canUndo: true });
       const done = await resume(found.id);
       const changed = action.kind === 'move' ? 2 * KEYS : KEYS;
@@ -90,7 +90,7 @@ describe('a bulk operation interrupted by a restart', () => {
       ]);
       const after = { delete: [], move: moved, copy: [...Object.entries(before), ...moved] };
       expect(await contents()).toEqual(Object.fromEntries(after[action.kind as 'delete']));
-      expect((await list())[0]).toMatchObject({ canGoOn: false, looked: KEYS, isRunning: false });
+      expect((await list())[0]).toMatchObject({ canResume: false, looked: KEYS, isRunning: false });
       await expect(resume(found.id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
       expect(await undo(found.id)).toMatchObject({ ended: 'done', changed, left: 0 });
       expect(await contents()).toEqual(before);
@@ -102,8 +102,8 @@ describe('a bulk operation interrupted by a restart', () => {
       expect(await contents()).toEqual(before);
       const [undoing, undone] = await list();
       const writesPerKey = action.kind === 'move' ? 2 : 1;
-      expect(undoing).toMatchObject({ kind: 'undo', undoes: id, canGoOn: false, writesPerKey });
-      expect(undone).toMatchObject({ canGoOn: false, progress: { canUndo: false } });
+      expect(undoing).toMatchObject({ kind: 'undo', undoes: id, canResume: false, writesPerKey });
+      expect(undone).toMatchObject({ canResume: false, progress: { canUndo: false } });
     });
   }
 
@@ -140,7 +140,7 @@ describe('a bulk operation interrupted by a restart', () => {
       return bulk.run(run, { ...sink, push });
     });
     bulk = new BulkOperations(etcd, folder);
-    expect((await list())[0]).toMatchObject({ canGoOn: true, progress: { ended: null } });
+    expect((await list())[0]).toMatchObject({ canResume: true, progress: { ended: null } });
   });
 
   it('is dismissed together with its undo, so that it cannot be undone twice', async () => {

@@ -25,7 +25,7 @@ interface Props {
 const { model, operation, refusal }: Props = $props();
 const w = useMessages(keysOperationsMessages);
 
-const { id, action, places, placeCount, progress, isRunning, state } = $derived(operation);
+const { id, action, targets, targetCount, progress, isRunning, state } = $derived(operation);
 const { looked, total } = $derived(model.progressOf(operation));
 const verb = $derived(outcomeVerb(operation));
 const retention = $derived.by(() => {
@@ -39,18 +39,20 @@ const renaming = $derived(action?.kind === 'move' || action?.kind === 'copy' ? a
 const written = $derived.by(() => {
   if (operation.edit !== undefined) return [{ key: operation.edit.key, isPrefix: false }];
   // An import or an undo does not list its keys, and a long list is truncated, so these can write anywhere.
-  if (places.length === 0 || placeCount > places.length)
+  if (targets.length === 0 || targetCount > targets.length)
     return [{ key: new Uint8Array(), isPrefix: true }];
-  return renaming === null ? places : [...places, { key: renaming.to, isPrefix: true }];
+  return renaming === null ? targets : [...targets, { key: renaming.to, isPrefix: true }];
 });
 const isAllOfFrom = $derived(
-  placeCount === 1 && renaming !== null && equalBytes(places[0]?.key ?? renaming.to, renaming.from),
+  targetCount === 1 &&
+    renaming !== null &&
+    equalBytes(targets[0]?.key ?? renaming.to, renaming.from),
 );
 
 $effect(() => (model.actionId === id ? model.shown() : undefined));
 </script>
 
-{#if refusal === null && operation.canGoOn}<KubernetesWriteWarning places={written} />{/if}
+{#if refusal === null && operation.canResume}<KubernetesWriteWarning places={written} />{/if}
 {#if model.actionId === id && model.actionError !== null}
   <Notice tone="danger" testid="operation-refused">
     {w('refused', { error: errorText(model.actionError) })}
@@ -82,12 +84,12 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
     {:else if action !== null && !isAllOfFrom}
       <dt>{w('place')}</dt>
       <dd>
-        {#each places as { key, isPrefix }, index (index)}
+        {#each targets as { key, isPrefix }, index (index)}
           <div class="mono key">
             {isPrefix ? w('folder', { place: displayBytes(key) }) : displayBytes(key)}
           </div>
         {/each}
-        {#if placeCount > places.length}{w('others', { n: placeCount - places.length })}{/if}
+        {#if targetCount > targets.length}{w('others', { n: targetCount - targets.length })}{/if}
       </dd>
     {/if}
     {#if renaming !== null}
@@ -101,7 +103,7 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
     <BulkOutcome {progress} {verb} writesPerKey={operation.writesPerKey} client={model.client} clusterId={model.clusterId} />
   {/if}
   <footer>
-    {#if operation.canGoOn}
+    {#if operation.canResume}
       <Button size="sm" variant="primary" disabled={refusal !== null} title={refusal ?? undefined} testid="operation-resume" onclick={() => model.resume(id)}>{w('resume')}</Button>
     {/if}
     {#if isRunning}

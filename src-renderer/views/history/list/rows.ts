@@ -90,7 +90,7 @@ export function mergeRows(
 }
 
 function isUnfinished({ operation }: HistoryRow): boolean {
-  return operation !== null && (operation.isRunning || operation.canGoOn);
+  return operation !== null && (operation.isRunning || operation.canResume);
 }
 
 /** Returns whether an operation has stopped with writes whose outcome is unknown. */

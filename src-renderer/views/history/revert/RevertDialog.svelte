@@ -151,8 +151,8 @@ const command = $derived.by(() => {
   {/if}
   {#if 'filter' in target && run.phase !== 'undone'}<OtherChanges {client} {clusterId} {target} {isRestricted} />{/if}
   {#if 'operation' in target && target.operation.kind === 'lease' && (check?.skipped || run.progress?.conflicts || run.progress?.leaseEnded)}
-    {@const { places, placeCount, progress } = target.operation}
-    <ExpiredKeysNotice {clusterId} places={placeCount > places.length ? [] : places} revision={progress.revision} onleave={() => onclose(null)} />
+    {@const { targets, targetCount, progress } = target.operation}
+    <ExpiredKeysNotice {clusterId} places={targetCount > targets.length ? [] : targets} revision={progress.revision} onleave={() => onclose(null)} />
   {/if}
   {#if run.canRun}<p class="sm dim">{w('safety')}</p>{/if}
   {#snippet actions()}

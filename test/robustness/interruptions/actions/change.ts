@@ -92,7 +92,7 @@ class ChangeCheck {
     if (!outcome.isDone) scene.recordEnd(outcome.error);
     let operation = await this.#judge(outcome, null);
     const id = operation?.id;
-    if (id !== undefined && operation?.canGoOn && resumes && !this.#isUndecidable(operation)) {
+    if (id !== undefined && operation?.canResume && resumes && !this.#isUndecidable(operation)) {
       operation = await this.#finish(() => this.#operator.resume(id), null);
     }
     if (id !== undefined) await this.#undo(id, operation);
@@ -130,7 +130,7 @@ class ChangeCheck {
       const faultCount = scene.faults.length;
       const outcome = await attempt();
       const operation = await this.#judge(outcome, undoes);
-      if (outcome.isDone || operation?.canGoOn === false || this.#isUndecidable(operation)) {
+      if (outcome.isDone || operation?.canResume === false || this.#isUndecidable(operation)) {
         scene.record('operation finishes', YES);
         return operation;
       }
@@ -188,7 +188,7 @@ class ChangeCheck {
       const claim = operation?.claim ?? { changed: 0, uncertain: 0 };
       scene.record('listed count', this.#judgeClaim(claim, changes, outcome.isDone));
     }
-    if (!outcome.isDone && operation?.canGoOn !== false) return operation;
+    if (!outcome.isDone && operation?.canResume !== false) return operation;
     if (undoes === null)
       scene.record('reported completion', judgeFinished(trace, !outcome.isComplete));
     else if (this.#isUndecidable(outcome))

@@ -16,7 +16,7 @@ export interface Outcome {
 }
 
 export interface Listed
-  extends Pick<KeyOperation, 'id' | 'undoes' | 'isRunning' | 'canGoOn' | 'error'> {
+  extends Pick<KeyOperation, 'id' | 'undoes' | 'isRunning' | 'canResume' | 'error'> {
   claim: Claim;
   canUndo: boolean;
 }

@@ -263,11 +263,11 @@ async function notInList(
 
 function rowOf(flags: EscapeOptions): (operation: KeyOperation) => string[] {
   return (one) => {
-    const { id, kind, undoes, places, placeCount, startedAtMs } = one;
-    const [first] = places.map(
+    const { id, kind, undoes, targets, targetCount, startedAtMs } = one;
+    const [first] = targets.map(
       ({ key, isPrefix }) => `${formatBytes(key, flags)}${isPrefix ? '…' : ''}`,
     );
-    const more = placeCount > 1 ? ` and ${placeCount - 1} more` : '';
+    const more = targetCount > 1 ? ` and ${targetCount - 1} more` : '';
     const name = one.reverts === undefined ? (one.edit?.verb ?? kind) : 'revert';
     const verb = one.isRedo ? 'redo' : undoes === null ? name : kind;
     const what =
@@ -312,13 +312,20 @@ function stateOf({ state, error, progress }: KeyOperation): string {
 }
 
 function operationLine(one: KeyOperation): string {
-  const { id, kind, undoes, startedAtMs, looked, total, isRunning, canGoOn, error } = one;
+  const { id, kind, undoes, startedAtMs, looked, total, isRunning, canResume, error } = one;
   const { conflicts, canUndo, mayRestoreDeleted } = one.progress;
   const { changed, uncertain, unverified, ...undoCounts } = countsOf(one);
   const startedAt = new Date(startedAtMs).toISOString();
-  const places = one.places.map(({ key, isPrefix }) => ({ ...asText('key', key), isPrefix }));
+  const targets = one.targets.map(({ key, isPrefix }) => ({ ...asText('key', key), isPrefix }));
   const figures = { looked, total, changed, conflicts, uncertain, unverified, ...undoCounts };
-  const state = { state: one.state, isRunning, canGoOn, canUndo, error, mayRestoreDeleted };
+  const state = {
+    state: one.state,
+    isRunning,
+    canGoOn: canResume,
+    canUndo,
+    error,
+    mayRestoreDeleted,
+  };
   const names = { edit: one.edit?.verb, file: one.file };
-  return jsonLine({ id, kind, undoes, places, startedAt, ...figures, ...state, ...names });
+  return jsonLine({ id, kind, undoes, targets, startedAt, ...figures, ...state, ...names });
 }

@@ -16,7 +16,6 @@ import {
   checkRange,
   checkTxn,
   checkTxnSize,
-  LEGACY_TXN_DEPTH,
   MAX_TXN_DEPTH,
 } from './checks.ts';
 
@@ -232,14 +231,7 @@ describe('the request size check', () => {
   });
 });
 
-describe('the depth of a transaction', () => {
-  it.each([
-    ['3.5.0', LEGACY_TXN_DEPTH],
-    [undefined, LEGACY_TXN_DEPTH],
-    ['3.7.0', MAX_TXN_DEPTH],
-  ])('in a cluster of version %s is at most %i', (version, most) => {
-    const check = (depth: number) =>
-      codeOf(() => checkTxn(deepTxn(depth), 1_000, { clusterVersion: () => version }));
-    expect([check(most), check(most + 1)]).toEqual([undefined, 'TooManyOps']);
-  });
+it('limits the depth of a transaction', () => {
+  const check = (depth: number) => codeOf(() => checkTxn(deepTxn(depth), 1_000));
+  expect([check(MAX_TXN_DEPTH), check(MAX_TXN_DEPTH + 1)]).toEqual([undefined, 'TooManyOps']);
 });

@@ -12,16 +12,10 @@ import {
   TxnRequest,
 } from '#proto/etcd/rpc.ts';
 import { checkWrites } from '../apply/txn-check.ts';
-import { compareVersions } from '../version.ts';
-import type { KnownState } from './backend.ts';
 import { apiError } from './errors.ts';
 
 /** The deepest nesting of transactions, which is what etcd's default --max-txn-ops allows. */
 export const MAX_TXN_DEPTH = 129;
-/** The limit until the cluster version is 3.7. Older members crash on an entry that is too deep for their codec. */
-export const LEGACY_TXN_DEPTH = 32;
-
-type Cluster = Pick<KnownState, 'clusterVersion'>;
 
 const SORT_ORDERS: ReadonlySet<number> = new Set(Object.values(RangeRequest_SortOrder));
 const SORT_TARGETS: ReadonlySet<number> = new Set(Object.values(RangeRequest_SortTarget));
@@ -47,28 +41,22 @@ export function checkDeleteRange(request: DeleteRangeRequest): void {
  * Checks that a transaction is well formed, has at most `maxOps` comparisons and operations on any path, and writes no
  * key twice.
  */
-export function checkTxn(request: TxnRequest, maxOps: number, cluster?: Cluster): void {
-  const depth = checkTxnForm(request, maxOps, 1);
-  if (depth > LEGACY_TXN_DEPTH && compareVersions(cluster?.clusterVersion() ?? '', '3.7') < 0) {
-    throw apiError('TooManyOps');
-  }
+export function checkTxn(request: TxnRequest, maxOps: number): void {
+  checkTxnForm(request, maxOps, 1);
   checkWrites(request);
 }
 
-/** Returns the depth of the innermost transaction. */
-function checkTxnForm(request: TxnRequest, maxOps: number, depth: number): number {
+function checkTxnForm(request: TxnRequest, maxOps: number, depth: number): void {
   if (depth > MAX_TXN_DEPTH) throw apiError('TooManyOps');
   const { compare, success, failure } = request;
   const ops = Math.max(compare.length, success.length, failure.length);
   if (ops > maxOps) throw apiError('TooManyOps');
   for (const { key } of compare) if (key.length === 0) throw apiError('EmptyKey');
-  let deepest = depth;
-  for (const op of success) deepest = Math.max(deepest, checkOp(op, maxOps - ops, depth));
-  for (const op of failure) deepest = Math.max(deepest, checkOp(op, maxOps - ops, depth));
-  return deepest;
+  for (const op of success) checkOp(op, maxOps - ops, depth);
+  for (const op of failure) checkOp(op, maxOps - ops, depth);
 }
 
-function checkOp(op: RequestOp, maxNestedOps: number, depth: number): number {
+function checkOp(op: RequestOp, maxNestedOps: number, depth: number): void {
   const { request } = op;
   switch (request?.$case) {
     case 'requestRange':
@@ -81,11 +69,11 @@ function checkOp(op: RequestOp, maxNestedOps: number, depth: number): number {
       checkDeleteRange(request.value);
       break;
     case 'requestTxn':
-      return checkTxnForm(request.value, maxNestedOps, depth + 1);
+      checkTxnForm(request.value, maxNestedOps, depth + 1);
+      break;
     case undefined:
       throw apiError('KeyNotFound');
   }
-  return depth;
 }
 
 /**

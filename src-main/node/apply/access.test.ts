@@ -1,7 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Permission_Type } from '#proto/etcd/authpb.ts';
 import type { Principal } from '#proto/raftdeck/internal.ts';
-import { META_APPLIED } from '../storage/schema/meta.ts';
 import {
   bytes,
   deleteRequest,
@@ -67,12 +66,9 @@ it('requires a root user with the root role to enable auth, and protects that us
   expect(machine.refused('userRevokeRole', { name: 'root', role: 'root' })).toBe('InvalidAuthMgmt');
 });
 
-it('keeps users, roles and permissions across a restart, and raises the state format', () => {
-  expect(machine.store.get('meta', META_APPLIED)?.[0]).toBeUndefined();
+it('keeps users, roles and permissions across a restart', () => {
   machine.put('k');
-  expect(machine.store.get('meta', META_APPLIED)?.[0]).toBe(2);
   secure();
-  expect(machine.store.get('meta', META_APPLIED)?.[0]).toBe(3);
   const { revision } = machine.state.users;
   machine = new Machine(machine.store);
   expect(machine.state.users).toMatchObject({ enabled: true, revision });

@@ -351,7 +351,7 @@ class StoredStateMachine implements BatchingStateMachine {
       revision: this.#kv.revision,
       keyCount: this.#kv.counts.total,
     };
-    this.#store.put('meta', META_APPLIED, encodeApplied(applied, this.users.isUsed));
+    this.#store.put('meta', META_APPLIED, encodeApplied(applied));
     this.#store.endBatch();
   }
 

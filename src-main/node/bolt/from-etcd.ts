@@ -81,10 +81,10 @@ export async function restoreState(
       const row = { ...compaction, running: 0, cursorMain: 0, cursorSub: 0 };
       store.put('meta', META_COMPACTION, encodeCompaction(row));
     }
-    const hasUsers = await restoreAccess(store, file);
+    await restoreAccess(store, file);
     // Written last, because this row marks the restore as complete.
     const applied = { index: 0, term: 0, revision, keyCount: newest.size };
-    store.put('meta', META_APPLIED, encodeApplied(applied, hasUsers));
+    store.put('meta', META_APPLIED, encodeApplied(applied));
     store.endBatch();
     await store.flush();
     return { revision, keys: newest.size, leases };
@@ -154,8 +154,8 @@ async function restoreCurrent(store: StateStore, newest: Newest): Promise<void> 
   }
 }
 
-/** Restores users and roles. Returns true if authentication was ever set up. */
-async function restoreAccess(store: StateStore, file: BoltFile): Promise<boolean> {
+/** Restores users and roles. */
+async function restoreAccess(store: StateStore, file: BoltFile): Promise<void> {
   let access: AccessMeta | undefined;
   for await (const { key, value } of file.rows(AUTH_BUCKET)) {
     access ??= { enabled: false, revision: 1 };
@@ -169,9 +169,8 @@ async function restoreAccess(store: StateStore, file: BoltFile): Promise<boolean
     store.put('meta', roleKey(key), encodeRole(decodeRole(value)));
   }
   // etcd writes these rows at its first start, even without users.
-  if (access === undefined || (!access.enabled && access.revision <= 1)) return false;
+  if (access === undefined || (!access.enabled && access.revision <= 1)) return;
   store.put('meta', META_ACCESS, encodeAccess(access));
-  return true;
 }
 
 /** Returns the scheduled and finished compact revisions, which are 0 if there was no compaction. */

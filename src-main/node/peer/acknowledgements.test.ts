@@ -33,8 +33,8 @@ test('keeps a slow connection during a large frame', async () => {
   expect(await survives(1_000, (one) => one.received(PROGRESS_BYTES / 2, 0))).toBe(true);
 });
 
-test('keeps a connection to a release that sends no acknowledgements', async () => {
-  expect(await survives(1_000)).toBe(true);
+test('closes a connection that never gets its first acknowledgement', async () => {
+  expect(await survives(1_000)).toBe(false);
 });
 
 test('closes a connection that delivers nothing', async () => {

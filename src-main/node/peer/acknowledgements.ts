@@ -1,7 +1,7 @@
 /*
  * Detects a connection that stays open but delivers no frames: a firewall has forgotten it, or a relay has dropped bytes and
- * the receiver waits for the rest of a frame or TLS record. The receiver acknowledges progress with one byte, which
- * releases up to 0.3.0 neither send nor interpret. An idle connection causes no traffic and has no timer.
+ * the receiver waits for the rest of a frame or TLS record. The receiver acknowledges progress with one byte.
+ * An idle connection causes no traffic and has no timer.
  */
 import type { Duplex } from 'node:stream';
 import type { Clock } from '#base/clock.ts';
@@ -25,7 +25,7 @@ export class Acknowledger {
   constructor(socket: Duplex, clock: Clock) {
     this.#socket = socket;
     this.#clock = clock;
-    // The first acknowledgement shows the sender that it can expect more.
+    // The first acknowledgement starts the interval on both sides.
     this.#acknowledge();
   }
 
@@ -48,7 +48,7 @@ export class StallDetector {
   readonly #clock: Clock;
   readonly #timeoutMs: number;
   /** A frame that is sent after this time must be acknowledged. */
-  #dueAtMs = Number.POSITIVE_INFINITY;
+  #dueAtMs = 0;
   #cancelTimer: (() => void) | undefined;
 
   constructor(socket: Duplex, clock: Clock, timeoutMs: number) {

@@ -1,7 +1,7 @@
 /*
  * Encodes the frames of a Raft connection with a checksum. Without TLS, a relay that drops bytes could otherwise join two
  * frames into a valid one, with a wrong value in an entry. The payload starts with the CRC-32 of the rest, as protobuf
- * field 15, which releases up to 0.3.0 skip and do not send.
+ * field 15.
  */
 import { crc32 } from 'node:zlib';
 import { CodedError } from '#base/errors.ts';
@@ -14,7 +14,10 @@ const CHECKSUM_BYTES = 5;
 
 /** Returns the complete frame, including its length. */
 export function encodeFrame(content: PeerFrame): Buffer {
-  const fields = PeerFrame.encode(content).finish();
+  return frameWithChecksum(PeerFrame.encode(content).finish());
+}
+
+export function frameWithChecksum(fields: Uint8Array): Buffer {
   const out = Buffer.allocUnsafe(HEADER_BYTES + CHECKSUM_BYTES + fields.length);
   out.writeUInt32BE(CHECKSUM_BYTES + fields.length, 0);
   out[HEADER_BYTES] = CHECKSUM_TAG;
@@ -23,19 +26,14 @@ export function encodeFrame(content: PeerFrame): Buffer {
   return out;
 }
 
-/** Decodes the payloads of one connection. Once a payload has had a checksum, all later ones need one. */
-export class FrameDecoder {
-  #hasChecksums = false;
-
-  /** Throws if the payload is damaged. */
-  decode(payload: Buffer): PeerFrame {
-    const hasChecksum = payload[0] === CHECKSUM_TAG && payload.length >= CHECKSUM_BYTES;
-    this.#hasChecksums ||= hasChecksum;
-    if (!this.#hasChecksums) return PeerFrame.decode(payload);
-    const fields = payload.subarray(CHECKSUM_BYTES);
-    if (!hasChecksum || payload.readUInt32LE(1) !== crc32(fields)) {
-      throw new CodedError('PeerProtocol', 'frame checksum differs');
-    }
-    return PeerFrame.decode(fields);
+/** Throws PeerProtocol if the payload is damaged. */
+export function decodeFrame(payload: Buffer): PeerFrame {
+  if (payload[0] !== CHECKSUM_TAG || payload.length < CHECKSUM_BYTES) {
+    throw new CodedError('PeerProtocol', 'frame has no checksum');
   }
+  const fields = payload.subarray(CHECKSUM_BYTES);
+  if (payload.readUInt32LE(1) !== crc32(fields)) {
+    throw new CodedError('PeerProtocol', 'frame checksum differs');
+  }
+  return PeerFrame.decode(fields);
 }

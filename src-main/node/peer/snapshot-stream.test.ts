@@ -18,10 +18,7 @@ function sendOver(socket: Socket): Promise<void> {
   );
 }
 
-test.each([
-  ['reports new data and the installation as progress, but not a stall', true, [1, 4]],
-  ['reports no progress to a release that would mistake it for the receipt', false, [0, 0]],
-])('a snapshot receiver %s', async (_, acceptsProgress, expected) => {
+test('a snapshot receiver reports new data and the installation as progress, but not a stall', async () => {
   const host = '127.0.0.1';
   const server = createServer().listen(0, host);
   await once(server, 'listening');
@@ -39,9 +36,8 @@ test.each([
     for await (const _chunk of chunks) waitThreeIntervals();
     waitThreeIntervals();
   };
-  const hello = PeerHello.fromPartial({ acceptsProgress });
-  await Promise.all([receiveSnapshot(incoming, hello, { snapshot }, clock), sendOver(socket)]);
-  expect(reports).toEqual(expected);
+  await Promise.all([receiveSnapshot(incoming, 1n, { snapshot }, clock), sendOver(socket)]);
+  expect(reports).toEqual([1, 4]);
 });
 
 test('a snapshot fails if its connection closes between two writes', async () => {

@@ -118,7 +118,7 @@ function decodeChunk(payload: Buffer): SnapshotChunk {
 /** The receiving side of `sendSnapshot`, after the handshake. Resolves with the receipt that it sent. */
 export async function receiveSnapshot(
   socket: Socket,
-  { from, acceptsProgress }: PeerHello,
+  from: bigint,
   handler: Pick<PeerHandler, 'snapshot'>,
   clock: Clock,
 ): Promise<SnapshotReceipt> {
@@ -129,9 +129,7 @@ export async function receiveSnapshot(
     yield* checkedChunks(input);
     isInstalling = true;
   }
-  const stopReports = acceptsProgress
-    ? reportProgress(socket, clock, () => isInstalling)
-    : undefined;
+  const stopReports = reportProgress(socket, clock, () => isInstalling);
   let receipt: SnapshotReceipt = { ok: true, error: '' };
   try {
     const first = await input.next();
@@ -140,7 +138,7 @@ export async function receiveSnapshot(
   } catch (error) {
     receipt = { ok: false, error: errorMessage(error) };
   }
-  stopReports?.();
+  stopReports();
   socket.write(frame(SnapshotReceipt.encode(receipt).finish()));
   // After a failure in mid-stream the sender is still writing, and closing the socket stops it immediately.
   socket.destroySoon();

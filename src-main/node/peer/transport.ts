@@ -14,7 +14,7 @@ import type {
 } from '#proto/raftdeck/raft.ts';
 import { Acknowledger } from './acknowledgements.ts';
 import { PeerDialer } from './dialer.ts';
-import { FrameDecoder } from './frame-codec.ts';
+import { decodeFrame } from './frame-codec.ts';
 import { FrameReader, frame } from './frames.ts';
 import { hello, readHello, refusalOf } from './handshake.ts';
 import { PeerSender } from './sender.ts';
@@ -226,7 +226,7 @@ export class PeerTransport implements PeerNetwork {
       this.#connectBack(other);
       this.#senders.get(other.from)?.reconnectNow();
       this.#connected(socket, other);
-      if (other.kind === 'snapshot') await this.#readSnapshot(socket, other);
+      if (other.kind === 'snapshot') await this.#readSnapshot(socket, other.from);
       else this.#readFrames(socket, other.from);
     } catch (error) {
       logger.warn('peer connection dropped', {
@@ -243,10 +243,10 @@ export class PeerTransport implements PeerNetwork {
     this.#handler.connected(other.from);
   }
 
-  async #readSnapshot(socket: Socket, other: PeerHello): Promise<void> {
-    const { ok, error: reason } = await receiveSnapshot(socket, other, this.#handler, systemClock);
+  async #readSnapshot(socket: Socket, from: bigint): Promise<void> {
+    const { ok, error: reason } = await receiveSnapshot(socket, from, this.#handler, systemClock);
     if (!ok)
-      this.#options.logger.warn('snapshot not received', { peer: other.from.toString(16), reason });
+      this.#options.logger.warn('snapshot not received', { peer: from.toString(16), reason });
   }
 
   #readPulses(socket: Socket, other: PeerHello): void {
@@ -262,7 +262,6 @@ export class PeerTransport implements PeerNetwork {
   #readFrames(socket: Socket, from: bigint): void {
     const reader = new FrameReader(this.#options.maxRequestBytes * 2 + FRAME_SLACK_BYTES);
     const count = this.#traffic.of(from);
-    const decoder = new FrameDecoder();
     const acknowledger = new Acknowledger(socket, systemClock);
     const peer = from.toString(16);
     socket.on('error', ({ message: reason }) =>
@@ -273,7 +272,7 @@ export class PeerTransport implements PeerNetwork {
       if (this.#pulses.size > 0) this.#pulses.delete(from);
       try {
         const payloads = reader.push(chunk);
-        for (const payload of payloads) this.#dispatch(from, decoder.decode(payload));
+        for (const payload of payloads) this.#dispatch(from, decodeFrame(payload));
         acknowledger.received(chunk.length, payloads.length);
       } catch (error) {
         this.#options.logger.error('peer sent an invalid frame', {

@@ -246,7 +246,6 @@ export class RaftCore {
       forced: fields.forced ?? false,
       silent: fields.silent ?? false,
       calm: fields.calm ?? false,
-      watched: fields.watched ?? false,
     });
     return true;
   }

@@ -69,7 +69,7 @@ function handleAppend(core: RaftCore, message: Message): void {
  * Acknowledges the entries up to `index`. The message is sent after the writes of this and earlier Readies are durable.
  */
 function acknowledge(core: RaftCore, to: bigint, index: number): void {
-  core.send({ type: MessageType.APPEND_RESPONSE, to, index, watched: true });
+  core.send({ type: MessageType.APPEND_RESPONSE, to, index });
 }
 
 function handleHeartbeat(core: RaftCore, message: Message): void {

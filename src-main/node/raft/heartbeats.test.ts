@@ -18,29 +18,25 @@ function setup() {
     }
     return seen;
   };
-  /** Runs until all members have responded to a heartbeat, which shows whether they support the idle interval. */
-  const becomeIdle = () => beats(2);
-  return { cluster, beats, calmDown: becomeIdle };
+  return { cluster, beats };
 }
 
 const usual = (ticks: number) => Array.from({ length: ticks / 2 }, (_, i) => 2 * (i + 1));
 
 test('an idle leader sends few heartbeats, and checks its quorum with one of them', () => {
-  const { cluster, beats, calmDown } = setup();
-  calmDown();
+  const { cluster, beats } = setup();
   let responses = 0;
   cluster.filter = ({ type }) => {
     if (type === MessageType.HEARTBEAT_RESPONSE) responses++;
     return false;
   };
-  expect(beats(4 * 17)).toEqual([17, 34, 51, 66]);
-  expect(beats(4 * 17)).toEqual([15, 32, 49, 66]);
+  expect(beats(4 * 17)).toEqual([17, 34, 51, 68]);
+  expect(beats(4 * 17)).toEqual([17, 34, 51, 68]);
   expect(responses).toBe(4);
 });
 
 test('followers of an idle leader extend their timeouts by different amounts', () => {
-  const { cluster, beats, calmDown } = setup();
-  calmDown();
+  const { cluster, beats } = setup();
   beats(17);
   cluster.crash(1);
   const timeouts = [2, 3].map((id) => cluster.raft(id).ticksAhead);
@@ -48,8 +44,7 @@ test('followers of an idle leader extend their timeouts by different amounts', (
 });
 
 test('a busy leader uses the normal heartbeat interval', () => {
-  const { cluster, beats, calmDown } = setup();
-  calmDown();
+  const { cluster, beats } = setup();
   cluster.filter = ({ type }) => type === MessageType.APPEND;
   cluster.propose(1);
   cluster.settle();
@@ -59,20 +54,18 @@ test('a busy leader uses the normal heartbeat interval', () => {
 });
 
 test('lost heartbeats suspend the idle interval', () => {
-  const { cluster, beats, calmDown } = setup();
-  calmDown();
+  const { cluster, beats } = setup();
   cluster.filter = ({ type, from }) => type === MessageType.HEARTBEAT_RESPONSE && from === 3n;
   beats(5 * 17);
   cluster.filter = () => false;
   beats(17);
   expect(beats(12)).toHaveLength(6);
-  beats(420);
+  beats(430);
   expect(beats(34)).toHaveLength(2);
 });
 
 test('reads in quick succession do not suspend the idle interval', () => {
-  const { cluster, beats, calmDown } = setup();
-  calmDown();
+  const { cluster, beats } = setup();
   const leader = cluster.node(1);
   // Member 3 responds to the first round only after member 2 has confirmed it and the second has started.
   const late: Message[] = [];
@@ -96,19 +89,8 @@ test('an unreachable member does not suspend the idle interval', () => {
   expect(beats(34)).toHaveLength(2);
 });
 
-test('a member of the first release disables the idle interval', () => {
-  const { cluster, beats } = setup();
-  cluster.filter = (message) => {
-    if (message.from === 3n) message.calm = false;
-    return false;
-  };
-  beats(100);
-  expect(beats(12)).toEqual(usual(12));
-});
-
 test('a late timer suspends the idle interval', () => {
-  const { cluster, beats, calmDown } = setup();
-  calmDown();
+  const { cluster, beats } = setup();
   cluster.node(1).act((raft) => raft.timerLate());
   expect(beats(6)).toEqual(usual(6));
   beats(400);
@@ -118,8 +100,7 @@ test('a late timer suspends the idle interval', () => {
 test('a rejoining member never deposes an idle leader', () => {
   const terms = new Set<number>();
   for (let apart = 40; apart < 110; apart++) {
-    const { cluster, calmDown } = setup();
-    calmDown();
+    const { cluster } = setup();
     cluster.isolate(3);
     for (let tick = 0; tick < apart; tick++) {
       cluster.tickAll();

@@ -72,11 +72,10 @@ function handleAcknowledgement(core: RaftCore, progress: Progress, index: number
 function handleHeartbeatResponse(
   core: RaftCore,
   progress: Progress,
-  { readContext: context, calm }: Message,
+  { readContext: context }: Message,
 ): void {
   if (progress.missedHeartbeat) suspendIdle(core);
   progress.heartbeatAcknowledged();
-  progress.supportsIdle = calm;
   if (progress.match < core.log.lastIndex || progress.state === 'probe') {
     // The follower is behind, perhaps because a message was lost. The response to an append will show where it is.
     progress.nudge = true;
@@ -150,8 +149,7 @@ function isIdle(core: RaftCore): boolean {
   if (core.reads.context !== 0 || core.transferee !== NONE || commit < lastIndex) return false;
   for (const progress of core.progress.values()) {
     if (progress.id === core.id || !progress.recentActive) continue;
-    if (!progress.supportsIdle || progress.missedHeartbeat) return false;
-    if (progress.state !== 'replicate') return false;
+    if (progress.missedHeartbeat || progress.state !== 'replicate') return false;
     if (progress.match < lastIndex || progress.sentCommit < commit) return false;
   }
   return true;

@@ -29,8 +29,6 @@ export class Progress {
   #wasActive = false;
   /** The member has not responded to the last heartbeat that required a response. */
   responsePending = false;
-  /** The member extends its timeout after an idle heartbeat. Members of the first release may not support that. */
-  supportsIdle = false;
   /** The member had not responded to a heartbeat when the next interval ended. */
   missedHeartbeat = false;
   /** Probe only: an append is in flight, and the next one waits for an append or heartbeat response. */

@@ -28,10 +28,15 @@ describe('entries', () => {
     expect(behind('commit')).toEqual(Array(voters).fill(0));
   });
 
-  it('get one response per follower, which stops a leader of version 0.3 from delaying them', () => {
+  it('get one response per follower', () => {
     const { cluster, sent } = setUp();
     cluster.proposeAndSettle(1);
-    expect(sent.filter(({ to }) => to === 1n).map(({ watched }) => watched)).toEqual([true, true]);
+    expect(
+      sent
+        .filter(({ to }) => to === 1n)
+        .map(({ from }) => from)
+        .sort(),
+    ).toEqual([2n, 3n]);
   });
 });
 

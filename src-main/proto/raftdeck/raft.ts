@@ -117,15 +117,13 @@ export interface Message {
   readContext: number;
   /** VOTE and PRE_VOTE: the leader requested this election, so it overrides the leader lease. */
   forced: boolean;
-  /** HEARTBEAT and empty APPEND: no response is needed. Older members that do not know this field respond anyway. */
+  /** HEARTBEAT and empty APPEND: no response is needed. */
   silent: boolean;
   /**
-   * HEARTBEAT: the next heartbeat follows only after most of an election timeout. HEARTBEAT_RESPONSE: the sender
-   * supports that.
+   * HEARTBEAT: the next heartbeat follows only after most of an election timeout. HEARTBEAT_RESPONSE: always true,
+   * because during a rolling upgrade a leader up to 0.12.0 otherwise never becomes idle.
    */
   calm: boolean;
-  /** APPEND_RESPONSE: always set, because a leader of version 0.3 otherwise delays this follower's entries and commits. */
-  watched: boolean;
 }
 
 export interface ConfChangeSingle {
@@ -233,7 +231,7 @@ export interface PeerHello {
   startMs: number;
   /** True if host and port use TLS. */
   secure: boolean;
-  /** True if the sender accepts empty frames before a SnapshotReceipt. Releases up to 0.3.0 do not. */
+  /** Always true. During a rolling upgrade, a member up to 0.12.0 reports the progress of a snapshot only if it is set. */
   acceptsProgress: boolean;
 }
 
@@ -715,7 +713,6 @@ function createBaseMessage(): Message {
     forced: false,
     silent: false,
     calm: false,
-    watched: false,
   };
 }
 
@@ -789,9 +786,6 @@ export const Message: MessageFns<Message> = {
     }
     if (message.calm !== false) {
       writer.uint32(120).bool(message.calm);
-    }
-    if (message.watched !== false) {
-      writer.uint32(128).bool(message.watched);
     }
     return writer;
   },
@@ -929,14 +923,6 @@ export const Message: MessageFns<Message> = {
             message.calm = reader.bool();
             continue;
           }
-          case 16: {
-            if (tag !== 128) {
-              break;
-            }
-
-            message.watched = reader.bool();
-            continue;
-          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -971,7 +957,6 @@ export const Message: MessageFns<Message> = {
     message.forced = object.forced ?? false;
     message.silent = object.silent ?? false;
     message.calm = object.calm ?? false;
-    message.watched = object.watched ?? false;
     return message;
   },
 };

@@ -5,6 +5,7 @@ import type { Random } from '#base/prng.ts';
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { askMembers } from '#node/peer/ask-members.ts';
 import { PeerDialer } from '#node/peer/dialer.ts';
+import { frameWithChecksum } from '#node/peer/frame-codec.ts';
 import { FrameReader, frame } from '#node/peer/frames.ts';
 import { hello } from '#node/peer/handshake.ts';
 import { sendSnapshot } from '#node/peer/snapshot-stream.ts';
@@ -43,20 +44,22 @@ function frames(...payloads: Uint8Array[]): Buffer {
 }
 
 const entry = { index: 9, term: 2, data: Buffer.from('some bytes') };
+const RAFT_FIELDS = [
+  {
+    messages: [{ from: 2n, to: 1n, term: 2, index: 8, entries: [entry] }],
+    calls: [{ id: 4 }],
+    replies: [{ id: 5 }],
+  },
+  { group: 3 },
+].map((content) => Buffer.from(PeerFrame.encode(PeerFrame.fromPartial(content)).finish()));
+
+function raftConnection(fields: Uint8Array[]): Buffer {
+  return Buffer.concat([hello(OTHER, 1n, 'raft'), ...fields.map(frameWithChecksum)]);
+}
+
+const RAFT_SAMPLE = raftConnection(RAFT_FIELDS);
 const SAMPLES: readonly Buffer[] = [
-  Buffer.concat([
-    hello(OTHER, 1n, 'raft'),
-    frames(
-      PeerFrame.encode(
-        PeerFrame.fromPartial({
-          messages: [{ from: 2n, to: 1n, term: 2, index: 8, entries: [entry] }],
-          calls: [{ id: 4 }],
-          replies: [{ id: 5 }],
-        }),
-      ).finish(),
-      PeerFrame.encode(PeerFrame.fromPartial({ group: 3 })).finish(),
-    ),
-  ]),
+  RAFT_SAMPLE,
   Buffer.concat([
     hello(OTHER, 1n, 'snapshot'),
     frames(
@@ -103,6 +106,10 @@ function leadsAstray(bytes: Buffer): boolean {
 }
 
 function reframed(random: Random, sample: Buffer): Buffer {
+  // A mutation must have a valid checksum to reach the decoder.
+  if (sample === RAFT_SAMPLE && random.below(4) > 0) {
+    return raftConnection(RAFT_FIELDS.map((fields) => mutatedMessage(random, fields)));
+  }
   const payloads = new FrameReader(2 ** 20).push(sample);
   const at = random.below(payloads.length);
   const changed = payloads.map((payload, i) =>

@@ -21,9 +21,9 @@ export const STATE_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: `${APPLY}/state-machine.ts`,
-        find: "    this.#store.put('meta', META_APPLIED, encodeApplied(applied, this.users.isUsed));\n    this.#store.endBatch();",
+        find: "    this.#store.put('meta', META_APPLIED, encodeApplied(applied));\n    this.#store.endBatch();",
         replace: `    const save = () => {
-      this.#store.put('meta', META_APPLIED, encodeApplied(applied, this.users.isUsed));
+      this.#store.put('meta', META_APPLIED, encodeApplied(applied));
       this.#store.endBatch();
     };
     if (this.#appliedIndex <= 1) save();

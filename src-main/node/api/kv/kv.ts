@@ -145,7 +145,7 @@ class KvApi {
 
   async txn(request: TxnRequest, caller: CallContext): Promise<TxnResponse | Buffer[]> {
     const { maxTxnOps, maxRequestBytes } = this.#backend.limits;
-    checkTxn(request, maxTxnOps, this.#backend.state);
+    checkTxn(request, maxTxnOps);
     if (isReadOnly(request)) {
       const read = await this.#backend.reads.txn(request, caller, () =>
         this.#authenticator.of(caller),

@@ -109,9 +109,9 @@ async function smallTables(
 ): Promise<LoadedRows> {
   while (!settings.includes(changed)) await settings.refresh(session);
   const rows = new LoadedRows();
-  const { users } = settings.copyTo(rows);
+  settings.copyTo(rows);
   const applied = { index: sequence, term: 1, revision, keyCount: 0 };
-  rows.learn('meta', META_APPLIED, encodeApplied(applied, users.isUsed));
+  rows.learn('meta', META_APPLIED, encodeApplied(applied));
   if (compacted > 0) {
     const done = { scheduled: compacted, finished: compacted, running: 0 };
     const row = encodeCompaction({ ...done, cursorMain: 0, cursorSub: 0 });

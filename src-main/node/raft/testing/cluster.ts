@@ -35,7 +35,6 @@ export function localMessage(type: MessageType, from: RaftId, reject = false): M
     forced: false,
     silent: false,
     calm: false,
-    watched: false,
   };
 }
 

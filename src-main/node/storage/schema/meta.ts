@@ -6,9 +6,7 @@ import { REVISION_KEY_BYTES } from './revisions.ts';
 
 /** Incremented when the row layout of any table changes. README.md describes the differences. */
 export const SCHEMA_VERSION = 3;
-/** The version written for a state without users, so that older releases can still open it. */
-const VERSION_WITHOUT_USERS = 2;
-const READABLE_VERSIONS: readonly number[] = [1, VERSION_WITHOUT_USERS, SCHEMA_VERSION];
+const READABLE_VERSIONS: readonly number[] = [1, 2, SCHEMA_VERSION];
 
 export const META_APPLIED: Buffer = Buffer.from('applied');
 export const META_COMPACTION: Buffer = Buffer.from('compaction');
@@ -28,13 +26,9 @@ export interface AppliedMeta {
 
 const APPLIED_BYTES = 1 + 4 * U64_BYTES;
 
-/**
- * `hasUsers` is true if users or roles have ever existed. A release without authentication would then admit every
- * client.
- */
-export function encodeApplied(meta: AppliedMeta, hasUsers = false): Buffer {
+export function encodeApplied(meta: AppliedMeta): Buffer {
   const row = Buffer.allocUnsafe(APPLIED_BYTES);
-  row[0] = hasUsers ? SCHEMA_VERSION : VERSION_WITHOUT_USERS;
+  row[0] = SCHEMA_VERSION;
   let at = writeU64(row, meta.index, 1);
   at = writeU64(row, meta.term, at);
   at = writeU64(row, meta.revision, at);

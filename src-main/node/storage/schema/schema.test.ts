@@ -102,7 +102,7 @@ describe('the example in the README', () => {
     const key = Buffer.from(example('revisions key'), 'hex');
     expect([revisionMain(key), revisionSub(key)]).toEqual([5, 1]);
     const applied = Buffer.from(example('meta applied'), 'hex');
-    expect(appliedSchemaVersion(applied)).toBe(2);
+    expect(appliedSchemaVersion(applied)).toBe(3);
     expect(decodeApplied(applied)).toEqual({ index: 9, term: 3, revision: 6, keyCount: 1 });
     expect(decodeCompaction(Buffer.from(example('meta compaction'), 'hex'))).toEqual({
       scheduled: 6,

@@ -49,8 +49,6 @@ export const MEMBER_CALLS = {
       deleteData: z.boolean().default(false),
       /** The member is not stale, or the planned restarts are done. For a known stale member, `insist` is not enough. */
       isPrepared: z.boolean().optional(),
-      /** Also refuses an unresponsive member that may be stale. Released callers can still remove a dead member. */
-      refusesUnconfirmed: z.boolean().optional(),
     }),
     output: gives<Record<string, never>>(),
     effect: 'destroy',

@@ -17,10 +17,7 @@ function remove(options: object) {
 }
 
 test('refuses to remove a member that may be stale until the user confirms it', async () => {
-  await expect(remove({ refusesUnconfirmed: true })).rejects.toThrow('may be a stale member');
-  expect(await remove({ refusesUnconfirmed: true, isPrepared: true })).toBe(false);
-});
-
-test('lets a released caller remove a dead member', async () => {
-  expect(await remove({})).toBe(false);
+  await expect(remove({})).rejects.toThrow('may be a stale member');
+  expect(await remove({ isPrepared: true })).toBe(false);
+  expect(await remove({ insist: true })).toBe(false);
 });

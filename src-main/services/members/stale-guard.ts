@@ -9,7 +9,7 @@ import { failure } from '../shared/errors.ts';
 /** Returns whether the member is stale. Throws FailedPrecondition if removing it may crash the other members. */
 export async function checkStaleRemoval(
   monitor: ClusterMonitor,
-  { clusterId, id, isPrepared, insist, refusesUnconfirmed }: CallParsed<'members.remove'>,
+  { clusterId, id, isPrepared, insist }: CallParsed<'members.remove'>,
 ): Promise<boolean> {
   const isTarget = ({ memberId }: NodeView): boolean => memberId === id;
   const known = (await monitor.freshOverview()).nodes;
@@ -21,8 +21,7 @@ export async function checkStaleRemoval(
   const target = nodes.find(isTarget);
   if (target === undefined) return false;
   if (!target.isStale) {
-    const needsProof = refusesUnconfirmed && !isPrepared && !insist;
-    if (!needsProof || !mayBeStale(monitor.observations(), id)) return false;
+    if (isPrepared || insist || !mayBeStale(monitor.observations(), id)) return false;
     const message = upgradeMessage('mayBeStale', { name: target.name });
     throw failure(
       'FailedPrecondition',

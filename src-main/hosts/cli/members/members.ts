@@ -13,7 +13,7 @@ import { findMember, surveyMembers } from '../find-member.ts';
 import { throwWithForceHint } from '../force-hint.ts';
 import { jsonLine } from '../keys/read.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
-import { isOnTerminal, requireConsent } from '../prompt.ts';
+import { requireConsent } from '../prompt.ts';
 import { suggest } from '../suggested-command.ts';
 import { type ClusterFlags, clusterName, type Target, withCluster } from '../target/cluster.ts';
 import { settingsText, toFlags } from './settings.ts';
@@ -76,7 +76,6 @@ export function removeMember(wanted: string, flags: MemberFlags, output: Output)
       id,
       insist: flags.force === true,
       ...(flags.prepared && { isPrepared: true }),
-      ...(isOnTerminal() && { refusesUnconfirmed: true }),
     };
     await target.client.call('members.remove', input).catch(throwWithForceHint);
     return `Removed ${name}`;

@@ -96,7 +96,6 @@ export class MembersModel {
           id,
           insist,
           deleteData,
-          refusesUnconfirmed: true,
         });
         break;
       case 'move':

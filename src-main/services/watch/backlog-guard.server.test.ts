@@ -186,7 +186,7 @@ it('does not resume the expensive replay of a scan that may replay once', async 
   );
 });
 
-it('resumes the expensive replay of a scan with the empty policy, as 0.5.0 did', async () => {
+it('resumes the expensive replay of a scan with the empty policy', async () => {
   expect(await scanWithCut({})).toBe(401);
 });
 

@@ -2,23 +2,22 @@
 import { CodedError } from '#base/errors.ts';
 import type { IfExpensive } from '#contract/history/replay.ts';
 import type { Output } from '../output/output.ts';
-import { isOnTerminal } from '../prompt.ts';
 
 /** Sends a request with this `ifExpensive`. A refused request has had no effect. */
-type Replay<T> = (ifExpensive: IfExpensive | undefined) => Promise<T>;
+type Replay<T> = (ifExpensive: IfExpensive) => Promise<T>;
 
 export const READS_SNAPSHOT =
   'The history is too large to replay safely, so the command reads a snapshot of the database if it can.\n';
 
 /**
- * If the app refuses the request, prints its estimate and replays anyway. On a terminal, a lost connection then ends the
- * command, so that the user can check the member first. A script resumes, as it always has.
+ * If the app refuses the request, prints its estimate and replays anyway. A lost connection then ends the command,
+ * because the replay may have killed the member.
  */
 export function warnIfExpensive<T>(output: Output, replay: Replay<T>): Promise<T> {
   return replay('copy').catch((error: unknown) => {
     if (!isExpensive(error)) throw error;
     output.err(`Warning: ${error.message}.\n`);
-    return replay(isOnTerminal() ? 'once' : undefined);
+    return replay('once');
   });
 }
 

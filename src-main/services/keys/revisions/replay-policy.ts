@@ -13,7 +13,7 @@ export type OpenCopy = (
   onProgress?: (bytes: number, totalBytes: number) => void,
 ) => Promise<StoreCopy>;
 
-/** The empty policy replays on the server at any cost, which the callers of releases up to 0.5.0 rely on. */
+/** The empty policy replays on the server at any cost. */
 export interface ReplayPolicy {
   /** Reads a copy instead of the server, if the copy can be opened. */
   openCopy?: OpenCopy | undefined;
@@ -27,14 +27,14 @@ export interface ReplayPolicy {
 
 /** Omit `storage` for a job that a copy cannot serve, or that is too small to be worth one. */
 export function replayPolicy(
-  { ifExpensive }: { ifExpensive?: IfExpensive | undefined },
+  { ifExpensive = 'once' }: { ifExpensive?: IfExpensive | undefined },
   storage?: { openCopy: OpenCopy },
 ): ReplayPolicy {
   const mayCopy = storage !== undefined && ifExpensive !== 'refuse' && ifExpensive !== 'skip';
   return {
     openCopy: mayCopy ? (...request) => storage.openCopy(...request) : undefined,
-    refuses: ifExpensive !== undefined && ifExpensive !== 'once',
+    refuses: ifExpensive !== 'once',
     skips: ifExpensive === 'skip',
-    stopsIfCut: ifExpensive !== undefined,
+    stopsIfCut: true,
   };
 }

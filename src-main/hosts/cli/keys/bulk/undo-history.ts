@@ -19,7 +19,7 @@ export function withUndoHistory<T>(
   { client, clusterId }: Target,
   { id, download }: { id: string } & DownloadFlag,
   output: Output,
-  request: (ifExpensive: IfExpensive | undefined) => Promise<T>,
+  request: (ifExpensive: IfExpensive) => Promise<T>,
 ): Promise<T> {
   if (download === false) return request('skip');
   const status = new StatusLine(output);

@@ -14,7 +14,7 @@ import { runInProcess } from './testing/in-process.ts';
 
 const PAGE = { url: 'http://127.0.0.1:1/', urlToOpen: 'http://127.0.0.1:1/?token=x' };
 
-/** Opens an app that reports another version, and records the names of the requests that it receives. */
+/** Opens an app that reports another version, and records the name and the fields of each request. */
 async function appOf(version: string, hostKind: AppInfo['host'] = 'browser') {
   const dir = await tempDir();
   const dataDir = join(dir, 'data');
@@ -31,10 +31,7 @@ async function appOf(version: string, hostKind: AppInfo['host'] = 'browser') {
       const frame = received as ClientFrame;
       if ('name' in frame) {
         names.set(frame.id, frame.name);
-        requests.push(frame.name);
-        // An older app does not know this option, so it fails the validation as any unknown field does.
-        const { skipChecksum, ...known } = frame.input as Record<string, unknown>;
-        if (skipChecksum) return receive({ ...frame, input: { ...known, unknownField: true } });
+        requests.push([frame.name, ...Object.keys(frame.input as object).sort()].join(' '));
       }
       return receive(frame);
     };
@@ -65,47 +62,60 @@ it.each([
   'connections list',
   'storage reclaim --yes',
 ])('"%s" sends nothing to an older app, and suggests restarting it', async (command) => {
-  const { requests, run } = await appOf('0.4.0');
+  const { requests, run } = await appOf('0.12.0');
   const { code, stderr } = await run(...command.split(' '));
-  expect(stderr).toMatch(/Raftdeck 0\.4\.0 is still running.*\n.*restart the app/);
+  expect(stderr).toMatch(/Raftdeck 0\.12\.0 is running.*\n.*restart the app/);
   expect(code).not.toBe(0);
   expect(new Set(requests)).toEqual(new Set(['app.info']));
 });
 
 it('does not open a snapshot in an older app', async () => {
-  const { dir, run } = await appOf('0.4.0');
+  const { dir, run } = await appOf('0.12.0');
   writeFileSync(join(dir, 'a.db'), '');
   expect((await run('open', join(dir, 'a.db'))).stderr).toContain('restart the app');
 });
 
 it('says to wait if an older command holds the data folder', async () => {
-  const { run } = await appOf('0.4.0', 'cli');
+  const { run } = await appOf('0.12.0', 'cli');
   expect((await run('clusters')).stderr).toContain('wait until it finishes');
 });
 
-it('works with a newer app', async () => {
-  const { run } = await appOf('0.100.0');
-  expect(await run('clusters', '--json')).toMatchObject({ code: 0, stdout: '[]\n' });
+it('sends nothing to a newer app, and suggests upgrading the command', async () => {
+  const { requests, run } = await appOf('0.100.0');
+  const { code, stderr } = await run('clusters');
+  expect(stderr).toMatch(/Raftdeck 0\.100\.0 is running.*\n.*upgrade this installation/);
+  expect([code, requests]).toEqual([1, ['app.info']]);
 });
 
 it('still shows an older app, so that the user can quit it', async () => {
-  const { run } = await appOf('0.4.0');
+  const { run } = await appOf('0.12.0');
   const { code, stdout, stderr } = await run('serve', '--no-open');
   expect([code, stdout]).toEqual([0, `Raftdeck is at ${PAGE.url}\n`]);
   expect(stderr).toContain('restart the app');
 });
 
-it('makes no backup through an app before 0.4.0, which cannot verify the quorum', async () => {
-  const { dir, run } = await appOf('0.1.0');
+it('makes no backup through an app before 0.12.0', async () => {
+  const { dir, run } = await appOf('0.11.0');
   const { code, stderr } = await run('backup', '--cluster', 'dev', '--to', join(dir, 'to'));
-  expect(stderr).toMatch(/0\.3\.0 or earlier is still running.*\n.*restart the app/);
+  expect(stderr).toMatch(/0\.11\.0 is running.*\n.*restart the app/);
   expect(code).toBe(1);
 });
 
-it('makes a scheduled backup through 0.4.0, with requests that it accepts', inFull, async () => {
+/** Version 0.12.0 accepts these requests, and later versions must accept them too. */
+const BACKUP_REQUESTS = [
+  'app.info',
+  'cluster.overview clusterId',
+  'clusters.list',
+  'clusters.retry clusterId',
+  'members.list clusterId',
+  'profiles.get clusterId',
+  'storage.snapshot clusterId skipChecksum',
+];
+
+it.each(['0.12.0', '0.100.0'])('makes a scheduled backup through %s', inFull, async (version) => {
   const cluster = await startCluster();
   onTestFinished(() => cluster.stop());
-  const { app, dir, requests, run } = await appOf('0.4.0');
+  const { app, dir, requests, run } = await appOf(version);
   const endpoints = [...cluster.endpoints];
   await clientOf(app).call('clusters.addRemote', { name: 'prod', endpoints });
   const to = join(dir, 'to');
@@ -113,6 +123,5 @@ it('makes a scheduled backup through 0.4.0, with requests that it accepts', inFu
   expect(await run(...backup)).toMatchObject({ code: 0 });
   expect(await run(...backup, '--every', '24')).toMatchObject({ code: 0 });
   expect(readdirSync(to)).toHaveLength(1);
-  // The backup has repeated its request without the rejected option.
-  expect(requests.filter((name) => name === 'storage.snapshot')).toHaveLength(2);
+  expect([...new Set(requests)].sort()).toEqual(BACKUP_REQUESTS);
 });

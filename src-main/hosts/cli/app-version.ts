@@ -1,37 +1,36 @@
-/**
- * Keeps a command away from an app that was started before an upgrade, which lacks the newer calls and fields. A newer
- * app needs no check, because it supports the calls of every release.
- */
+/** Keeps a command away from an app of another version, whose calls and fields may differ. */
 import { CodedError } from '#base/errors.ts';
-import { isNewer } from '#base/version.ts';
+import { compareVersions, isNewer } from '#base/version.ts';
 import type { AppInfo } from '#contract/app/app.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { type ContractClient, connectToApp, type WaitLimit } from '../control/client.ts';
 import { packageVersion } from './version.ts';
 
-/** The first three releases all report this version. */
-const AMBIGUOUS_VERSION = '0.1.0';
-
-const HINTS: Record<AppInfo['host'], string> = {
+const RESTART_HINTS: Record<AppInfo['host'], string> = {
   electron: 'restart the app: quit it, also in the tray, and open the new version',
   browser: 'restart the app: stop "raftdeck serve" or "raftdeck app", and start it again',
   cli: 'another command is acting as the app; wait until it finishes, or restart it',
 };
 
-/** Returns the error for an app that is older than `oldest`, or null. */
-export function outdatedApp(
+const NEWER_APP_HINT = 'upgrade this installation of raftdeck, or quit the app';
+
+/** Returns the error for an app of another version, or null. With `oldest`, that version and all later ones are accepted. */
+export function incompatibleApp(
   { version, host, dataDir }: AppInfo,
-  oldest: string = packageVersion(),
+  oldest?: string,
 ): CodedError<ContractErrorCode> | null {
-  if (!isNewer(oldest, version)) return null;
-  const running = version === AMBIGUOUS_VERSION ? '0.3.0 or earlier' : version;
-  const message = `Raftdeck ${running} is still running on ${dataDir}, but this command is from ${packageVersion()}`;
-  return new CodedError('FailedPrecondition', message, { hint: HINTS[host] });
+  const own = packageVersion();
+  const isAccepted =
+    oldest === undefined ? compareVersions(version, own) === 0 : !isNewer(oldest, version);
+  if (isAccepted) return null;
+  const message = `Raftdeck ${version} is running on ${dataDir}, but this command is from ${own}`;
+  const hint = isNewer(version, own) ? NEWER_APP_HINT : RESTART_HINTS[host];
+  return new CodedError('FailedPrecondition', message, { hint });
 }
 
 /**
  * Connects to the app that holds the data folder, and returns null if none listens. Throws FailedPrecondition if the
- * app is older than `oldest`, which defaults to this version.
+ * app is incompatible.
  */
 export async function connectToCurrentApp(
   dataDir: string,
@@ -43,7 +42,7 @@ export async function connectToCurrentApp(
   // The app may be exiting.
   const info = await client.call('app.info', {}).catch(() => null);
   client.throwIfFailed();
-  const error = info && outdatedApp(info, oldest);
+  const error = info && incompatibleApp(info, oldest);
   if (info !== null && error === null) return client;
   client.close();
   if (error !== null) throw error;

@@ -16,13 +16,10 @@ interface Position {
   dataDir: string | undefined;
 }
 
-/**
- * Normalizes the words of a script. fish passes the last word as it was typed, PowerShell passes a space for an empty
- * one, and the bash script of 0.4.0 splits --flag=value into three words.
- */
+/** Normalizes the last word. fish passes it as it was typed, and PowerShell passes a space for an empty one. */
 export function plainWords(words: readonly string[]): string[] {
-  const last = (words.at(-1) ?? '').replace(/^[ =]$|^["']|\\(?=.)/g, '');
-  return [...words.slice(0, -1).filter((word) => word !== '='), last];
+  const last = (words.at(-1) ?? '').replace(/^ $|^["']|\\(?=.)/g, '');
+  return [...words.slice(0, -1), last];
 }
 
 /** The last word is the one being typed. */

@@ -1,6 +1,6 @@
 /** Shows the running app when the user starts it a second time. */
 import { connectToApp, runningAddress } from '../control/client.ts';
-import { outdatedApp } from './app-version.ts';
+import { incompatibleApp } from './app-version.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
 
 export interface OpenRequest {
@@ -21,9 +21,9 @@ export async function openAgain(request: OpenRequest, output: Output): Promise<n
   try {
     // The app may be exiting.
     const info = await client.call('app.info', {}).catch(() => null);
-    // The old app is still shown, so that the user can quit it. A command is waited for instead.
-    const outdated = info !== null && info.host !== 'cli' ? outdatedApp(info) : null;
-    if (outdated !== null) output.err(`Warning: ${outdated.message}; ${outdated.hint}.\n`);
+    // An app of another version is still shown, so that the user can quit it. A command is waited for instead.
+    const mismatch = info !== null && info.host !== 'cli' ? incompatibleApp(info) : null;
+    if (mismatch !== null) output.err(`Warning: ${mismatch.message}; ${mismatch.hint}.\n`);
     if (info?.host === 'electron' && request.show !== undefined && request.isWindow !== true) {
       await client.call('app.showWindow', {});
       output.err('Raftdeck is already open.\n');

@@ -8,10 +8,7 @@ export interface RemovedData {
 }
 
 export async function removedData(client: ContractClient, clusterId: string): Promise<RemovedData> {
-  // An open app of an earlier release does not have this call.
-  const { operations } = await client
-    .call('clusters.undoData', { clusterId })
-    .catch(() => ({ operations: null }));
+  const { operations } = await client.call('clusters.undoData', { clusterId });
   // Only the browser or window that holds the unsaved changes can count them.
   const drafts = 'any unsaved changes in the app';
   if (operations === 0) return { undoOperations: 0, text: drafts };

@@ -32,8 +32,11 @@ import {
 /** The overview has the ID of a cluster that responds within this time. */
 const ID_WAIT_MS = 3_000;
 
-/** A schedule continues after an upgrade, even before the open app is restarted. Older apps cannot verify the quorum. */
-const OLDEST_APP = '0.4.0';
+/**
+ * A schedule continues during an upgrade, so a backup runs through any open app from this version on.
+ * app-version.server.test.ts lists the requests that must therefore keep their form.
+ */
+const OLDEST_APP = '0.12.0';
 
 export interface BackupFlags extends ClusterFlags {
   /** An absolute path. */

@@ -77,14 +77,7 @@ async function receive(
     }
     return false;
   };
-  await client
-    .follow('storage.snapshot', { ...from, skipChecksum: true }, take)
-    .catch((error: unknown) => {
-      // A running app of version 0.6.0 or older rejects the option.
-      const isRejected = error instanceof CodedError && error.code === 'InvalidArgument';
-      if (!isRejected || node !== '') throw error;
-      return client.follow('storage.snapshot', from, take);
-    });
+  await client.follow('storage.snapshot', { ...from, skipChecksum: true }, take);
   await syncing;
   if (done !== undefined) return { node, done };
   const message = 'the snapshot is incomplete';

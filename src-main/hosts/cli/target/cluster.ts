@@ -8,7 +8,6 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
 import { CallError, type ContractClient } from '../../control/client.ts';
-import { outdatedApp } from '../app-version.ts';
 import { currentOverview, runningEndpoints } from '../clusters/cluster-state.ts';
 import { findCluster, requireLocal, sharedNameWarning } from '../clusters/find-cluster.ts';
 import { withDataFolder } from '../data-folder.ts';
@@ -215,16 +214,10 @@ async function onSaved<T>(
       : (dataDir: string) => savedList(dataDir, id, flags.operationId);
     return () => onOwnConnection({ access, protectedAs: cluster, findList }, naming, command);
   }
-  if (!isOwn && cluster.kind === 'remote') await allowLogin(client, id);
+  // A command is the user's own retry, so it must not fail with a rejection that the open app got minutes ago.
+  if (!isOwn && cluster.kind === 'remote') await client.call('clusters.retry', { clusterId: id });
   const result = await workAndReport({ client, clusterId: id, ...naming }, command);
   return () => result;
-}
-
-/** A command is the user's own retry, so it must not fail with a rejection that the open app got minutes ago. */
-async function allowLogin(client: ContractClient, clusterId: string): Promise<void> {
-  // A backup also runs through an older app, which lacks the call.
-  if (outdatedApp(await client.call('app.info', {})) !== null) return;
-  await client.call('clusters.retry', { clusterId });
 }
 
 function atAddresses<T>(

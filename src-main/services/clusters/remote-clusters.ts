@@ -130,10 +130,8 @@ export class RemoteClusters {
     const nameOf = (id: string) => this.#context.clusters.find(id)?.name ?? [];
     const profiles = (only === undefined ? saved.list() : [saved.get(only)]).map((profile) => {
       const { readOnly, guarded, color, group } = this.#context.preferences.of(profile.id);
-      // Earlier releases reject unknown fields, so they can still import unprotected connections.
-      const marks = { readOnly: readOnly || undefined, guarded: guarded || undefined };
       const distinctFrom = profile.distinctFrom?.flatMap(nameOf);
-      return { ...profile, ...marks, distinctFrom, appearance: { color, group } };
+      return { ...profile, readOnly, guarded, distinctFrom, appearance: { color, group } };
     });
     return { text: profilesAsFile(profiles), count: profiles.length };
   }

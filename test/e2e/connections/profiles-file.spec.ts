@@ -61,7 +61,6 @@ test.describe('a named connection', inFull, () => {
       (await app.call('clusters.list', {})).find((one) => one.name === name);
     const clusterId = (await named('prod-eu'))?.id ?? '';
     const unprotected = await app.call('profiles.export', {});
-    expect(unprotected.text).not.toMatch(/readOnly|guarded/);
     await app.call('clusters.guard', { clusterId });
     await app.call('clusters.setReadOnly', { clusterId, readOnly: true });
     const { text } = await app.call('profiles.export', {});

@@ -4,6 +4,7 @@ import { removeDir, tempDir } from '#test/support/tools.ts';
 import { openApp, TestClient } from '../../testing/client.ts';
 
 const PROD = { name: 'prod', endpoints: ['http://a.invalid:2379', 'http://b.invalid:2379'] };
+const EXPORTED = { ...PROD, readOnly: false, guarded: false };
 
 async function openWith(...clusters: object[]) {
   const dir = tempDir();
@@ -29,7 +30,7 @@ it('carries colours and groups outside the connections, also for equal names', a
   await source.client.call('clusters.rename', { clusterId, name: 'prod' });
   await source.client.call('clusters.setLook', { clusterId, color: 'red', group: 'Production' });
   const file = await exported();
-  expect(file.clusters).toEqual([PROD, PROD]);
+  expect(file.clusters).toEqual([EXPORTED, EXPORTED]);
 
   const { importing, list } = await openWith();
   await importing(file, true);
@@ -42,7 +43,7 @@ it('carries colours and groups outside the connections, also for equal names', a
 it('exports one connection alone', async () => {
   const { client, list } = await openWith(PROD, { ...PROD, name: 'second' });
   const { text, count } = await client.call('profiles.export', { only: (await list())[1]?.id });
-  expect([count, JSON.parse(text).clusters]).toEqual([1, [{ ...PROD, name: 'second' }]]);
+  expect([count, JSON.parse(text).clusters]).toEqual([1, [{ ...EXPORTED, name: 'second' }]]);
 });
 
 it('gives a duplicate the protections and colour, and the exemptions only at the same address', async () => {

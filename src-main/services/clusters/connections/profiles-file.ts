@@ -5,8 +5,6 @@
  *       "tls": { "ca": { "kind": "file", "path": "/etc/ca.pem" }, "skipVerify": false },
  *       "user": "root", "readOnly": true, "guarded": true, "distinctFrom": ["staging"] }],
  *       "appearances": [{ "name": "prod", "color": "red", "group": "Production" }] }
- *
- * The appearances are a separate list, because earlier releases reject an unknown field of a connection.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';

@@ -134,7 +134,12 @@ describe('the stored journal', () => {
       await records.close();
       const [header = null, ...entries] = all;
       expect(toStoredHeader(fromStoredHeader(header))).toEqual(header);
-      expect(entries.map(fromStoredEntry).map(toStoredEntry)).toEqual(entries);
+      for (const stored of entries) {
+        const entry = fromStoredEntry(stored);
+        if (entry.kind === 'pendingMarker')
+          expect(stored).toEqual({ kind: 'stands', now: 'pending' });
+        else expect(toStoredEntry(entry)).toEqual(stored);
+      }
     }
   });
 });

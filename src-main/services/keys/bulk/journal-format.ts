@@ -6,8 +6,7 @@
  *
  * The journal cannot describe several transactions in flight. Those are listed in a second RecordFile of StoredPending
  * values, of which the last counts, and move to the journal once they have an outcome. That file is deleted when an
- * operation stops with nothing pending. Until then the journal ends with a marker that versions up to 0.4.0 reject as
- * invalid, because they would overlook the second file and report a partial undo as complete.
+ * operation stops with nothing pending.
  *
  * Released versions have written these records, so no Stored type may change, except by gaining an optional field. For
  * the same reason they refer to no other type, and every field is converted by name.
@@ -172,9 +171,12 @@ export type JournalEntry =
   | { kind: 'attempt'; attempt: Attempt }
   /** The outcome of the preceding attempt. `revision` is null if none of its steps was applied. */
   | { kind: 'outcome'; revision: number | null; skipped: readonly LeftKey[]; progress: RunProgress }
-  | { kind: 'stop'; progress: RunProgress }
-  /** Keeps earlier versions from reading a journal that has a file of pending writes. */
-  | { kind: 'pendingMarker' };
+  | { kind: 'stop'; progress: RunProgress };
+
+/** Releases up to 0.12.0 added this entry while the file of pending writes listed any. It has no effect. */
+export interface PendingMarker {
+  kind: 'pendingMarker';
+}
 
 const keysSchema = z.array(z.instanceof(Uint8Array));
 const rangeSchema = z.object({ prefix: z.instanceof(Uint8Array) });
@@ -222,7 +224,6 @@ export function fromStoredHeader(stored: StoredEntry | null): OperationHeader {
 
 export function toStoredEntry(entry: JournalEntry): StoredEntry {
   if (entry.kind === 'attempt') return { kind: 'tried', attempt: toStoredAttempt(entry.attempt) };
-  if (entry.kind === 'pendingMarker') return { kind: 'stands', now: 'pending' };
   const now = toStoredProgress(entry.progress);
   if (entry.kind === 'stop') return { kind: 'stands', now };
   const left = entry.skipped.map(copySkippedKey);
@@ -230,7 +231,7 @@ export function toStoredEntry(entry: JournalEntry): StoredEntry {
 }
 
 /** Throws if the entry is invalid. */
-export function fromStoredEntry(stored: StoredEntry): JournalEntry {
+export function fromStoredEntry(stored: StoredEntry): JournalEntry | PendingMarker {
   switch (stored.kind) {
     case 'tried':
       return { kind: 'attempt', attempt: fromStoredAttempt(stored.attempt) };

@@ -62,28 +62,15 @@ it('keeps the file of pending writes only while one has no outcome', async () =>
   expect(existsSync(pendingPathOf(path))).toBe(false);
 });
 
-/** Applies the rule of 0.4.0, which rejects a journal unless its latest progress has a number of changed keys. */
-async function isReadableByRelease4(path: string): Promise<boolean> {
-  const records = await RecordFile.open<{ now?: { changed?: unknown } }>(path);
-  const all = await Promise.all(Array.from({ length: records.length }, (_, i) => records.at(i)));
-  await records.close();
-  const { now = NOTHING_DONE } = all.findLast((entry) => entry.now !== undefined) ?? {};
-  return typeof now.changed === 'number';
-}
-
-it('keeps 0.4.0 from reading the journal only while the pending file lists a write', async () => {
+it('counts the writes in flight of a cancelled operation that was resumed and then killed', async () => {
   const path = join(newFolder(), 'b1.journal');
   const journal = await OperationFile.create(path, HEADER);
-  const { outcomes } = conclude(PENDING, REVISIONS, NOTHING_DONE);
+  await journal.recordStop({ ...NOTHING_DONE, ended: 'cancelled' });
   await journal.recordPending(PENDING);
-  expect(await isReadableByRelease4(path)).toBe(false);
-  await journal.recordOutcomes(outcomes.slice(0, 1));
-  expect(await isReadableByRelease4(path)).toBe(false);
-  await journal.recordStop(NOTHING_DONE);
-  expect(await isReadableByRelease4(path)).toBe(false);
-  await journal.recordOutcomes(outcomes.slice(1));
-  expect(await isReadableByRelease4(path)).toBe(true);
   await journal.close();
+  const reopened = await OperationFile.open(path, { withPending: true });
+  await reopened.close();
+  expect(reopened.progress).toMatchObject({ uncertain: 3, ended: null });
 });
 
 it('names the journal when its disk is full', async () => {
@@ -97,8 +84,6 @@ it('names the journal when its disk is full', async () => {
     code: 'DataDir',
     message,
   });
-  // Only the pending file has no space.
-  add.mockResolvedValueOnce();
   await expect(journal.recordPending(PENDING)).rejects.toMatchObject({ code: 'DataDir', message });
   await journal.close();
 });

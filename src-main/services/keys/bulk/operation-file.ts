@@ -15,6 +15,7 @@ import {
   fromStoredHeader,
   fromStoredPending,
   type JournalEntry,
+  type PendingMarker,
   type StoredEntry,
   type StoredPending,
   toStoredEntry,
@@ -79,7 +80,8 @@ export class OperationFile implements BulkJournal {
       const journal = new OperationFile(path, records, header);
       const hasStopped = await journal.#readEnd();
       if (withPending) await journal.#readPendingFile();
-      if (!hasStopped) journal.#countPending();
+      // A pending file after a stop lists writes without an outcome, which a resumed run may have added.
+      if (!hasStopped || existsSync(journal.#pendingPath)) journal.#countPending();
       return journal;
     } catch (error) {
       await records.close();
@@ -94,7 +96,6 @@ export class OperationFile implements BulkJournal {
       this.#openSteps = attempt.steps;
       return;
     }
-    await this.#add([], pending.attempts.length);
     this.#pendingFile ??= await (existsSync(this.#pendingPath)
       ? RecordFile.open<StoredPending>(this.#pendingPath)
       : RecordFile.create<StoredPending>(this.#pendingPath));
@@ -110,9 +111,8 @@ export class OperationFile implements BulkJournal {
       ...(attempt.steps === this.#openSteps ? [] : [{ kind: 'attempt', attempt } as const]),
       { kind: 'outcome', revision, skipped: attempt.skipped.keys, progress },
     ]);
-    const listed = Math.max(0, this.#listed - outcomes.length);
-    await this.#add(entries, listed);
-    this.#listed = listed;
+    await this.#add(entries);
+    this.#listed = Math.max(0, this.#listed - outcomes.length);
     this.#openSteps = null;
   }
 
@@ -163,14 +163,11 @@ export class OperationFile implements BulkJournal {
     await file?.close();
   }
 
-  /** Appends entries, followed by the marker if the pending file lists any attempts after them. */
-  #add(entries: readonly JournalEntry[], listed = this.#listed): Promise<void> {
-    const marker: JournalEntry[] = listed === 0 ? [] : [{ kind: 'pendingMarker' }];
-    const stored = [...entries, ...marker].map(toStoredEntry);
-    return explainFullDisk(this.#path, this.#records.add(...stored));
+  #add(entries: readonly JournalEntry[]): Promise<void> {
+    return explainFullDisk(this.#path, this.#records.add(...entries.map(toStoredEntry)));
   }
 
-  async #entryAt(index: number): Promise<JournalEntry> {
+  async #entryAt(index: number): Promise<JournalEntry | PendingMarker> {
     return fromStoredEntry(await this.#records.at(index));
   }
 
@@ -221,7 +218,7 @@ export class OperationFile implements BulkJournal {
   /** Identifies the attempts that have an outcome, from entry `first` on. An attempt keeps its cursor when it shrinks. */
   async #cursorsWithOutcome(first: number): Promise<Cursor[]> {
     const cursors: Cursor[] = [];
-    let previous: JournalEntry | undefined;
+    let previous: JournalEntry | PendingMarker | undefined;
     for (let entry = first; entry < this.#records.length; entry++) {
       const record = await this.#entryAt(entry);
       if (record.kind === 'outcome' && previous?.kind === 'attempt') {

@@ -83,14 +83,6 @@ export const clientsMessage = defineMessages('clients', {
     en: 'The test reset the cluster to its seed.',
     zh: '测试将集群重置为其初始数据。',
   },
-  nodeOutdated: {
-    en: 'node {name} runs an earlier release of Raftdeck, which cannot report its clients and requests',
-    zh: '节点 {name} 运行的是较早版本的 Raftdeck，无法报告其客户端和请求',
-  },
-  nodeOutdatedHint: {
-    en: 'Restart the node with this release.',
-    zh: '请用当前版本重启该节点。',
-  },
   loopbackOnly: {
     en: 'node {name} reports its clients and requests only on 127.0.0.1',
     zh: '节点 {name} 仅在 127.0.0.1 上报告其客户端和请求',
@@ -99,11 +91,11 @@ export const clientsMessage = defineMessages('clients', {
     en: 'Connect to 127.0.0.1 on the machine that runs the cluster, instead of its client host.',
     zh: '请在运行该集群的机器上连接 127.0.0.1，而不是其客户端主机地址。',
   },
-  notOwnNode: {
-    en: 'member {name} is not a Raftdeck node, so it cannot report its clients and requests',
-    zh: '成员 {name} 不是 Raftdeck 节点，无法报告其客户端和请求',
+  noRecorder: {
+    en: 'member {name} cannot report its clients and requests',
+    zh: '成员 {name} 无法报告其客户端和请求',
   },
-  notOwnNodeHint: {
+  noRecorderHint: {
     en: 'Run your client against a local cluster of Raftdeck nodes.',
     zh: '请让客户端连接由 Raftdeck 节点组成的本地集群。',
   },

@@ -180,10 +180,6 @@ export const failuresMessage = defineMessages('failures', {
     en: '{name} is a test cluster, which exists for as long as the process that started it',
     zh: '{name} 是测试集群，其存续时间取决于启动它的进程',
   },
-  pauseNeedsRestart: {
-    en: 'lease expiry cannot be paused, because an earlier Raftdeck version started {names}; restart the cluster',
-    zh: '无法暂停租约过期，因为 {names} 由较早版本的 Raftdeck 启动；请重启集群',
-  },
   clientUntold: {
     en: 'Raftdeck could not notify {names} that the pause no longer protects its lease. Restart that program, or it may act on a lost lease for hours.',
     zh: 'Raftdeck 无法通知 {names} 其租约已不再受暂停保护。请重启该程序，否则它可能在数小时内继续使用已失效的租约。',

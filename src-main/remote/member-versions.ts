@@ -10,8 +10,6 @@ import { FAIL_OVER_MS } from './retry-policy.ts';
 const FRESH_MS = 10_000;
 /** How long a stale version is used during its refresh, so that a hung member delays no caller. */
 const USABLE_MS = 30_000;
-/** The version that Raftdeck's first release reported. The second reported 3.5.37, to which no fact applies. */
-const FIRST_RELEASE = '3.5.0';
 const ANY: readonly VersionRange[] = [['0.0.0', null]];
 
 /** null if the endpoint is unreachable. */
@@ -26,9 +24,7 @@ export interface VersionSource {
   /** kine has none of the quirks of the etcd version that it reports. */
   readonly isKine?: boolean;
   status(url: string, limits: { timeoutMs: number }): Promise<StatusResponse>;
-  /** Only Raftdeck's nodes implement this call. */
-  inspectRaft(url: string, afterEvent: number, limits: { timeoutMs: number }): Promise<unknown>;
-  /** Resolves only for Raftdeck's current servers. */
+  /** Resolves only for Raftdeck's servers. */
   checkOwnServer(url: string, limits: { timeoutMs: number }): Promise<unknown>;
 }
 
@@ -38,8 +34,8 @@ export class MemberVersions {
   readonly #known = new Map<string, Known>();
   /** The version that each endpoint last reported. */
   readonly #reported = new Map<string, string>();
-  /** The version for which each endpoint is known to be etcd. That check is not repeated, because etcd counts it as a failed call. */
-  readonly #provenEtcd = new Map<string, string>();
+  /** The endpoints that are known to be etcd. That check is not repeated, because etcd counts it as a failed call. */
+  readonly #provenEtcd = new Set<string>();
 
   constructor(source: VersionSource, clock: Clock) {
     this.#clock = clock;
@@ -69,16 +65,13 @@ export class MemberVersions {
 
   /** Returns true for a Raftdeck server, which has none of etcd's quirks. */
   async #isOwn(url: string, version: string): Promise<boolean> {
-    if (this.#provenEtcd.get(url) === version) return false;
-    const limits = { timeoutMs: FAIL_OVER_MS };
+    if (version !== ETCD_RELEASE || this.#provenEtcd.has(url)) return false;
     try {
-      if (version === ETCD_RELEASE) await this.#source.checkOwnServer(url, limits);
-      else if (version === FIRST_RELEASE) await this.#source.inspectRaft(url, 0, limits);
-      else return false;
+      await this.#source.checkOwnServer(url, { timeoutMs: FAIL_OVER_MS });
       return true;
     } catch (error) {
       const code = error instanceof RemoteError ? error.code : undefined;
-      if (code === 'NotFound' || code === 'Unsupported') this.#provenEtcd.set(url, version);
+      if (code === 'NotFound' || code === 'Unsupported') this.#provenEtcd.add(url);
       return false;
     }
   }

@@ -1,6 +1,6 @@
 /**
  * Stops, pauses and resumes a node's process. Our node gets these commands through its control channel. Signals remain
- * for etcd, for nodes of earlier releases, and for a channel that cannot be reached.
+ * for etcd, and for a channel that cannot be reached.
  */
 import { rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';

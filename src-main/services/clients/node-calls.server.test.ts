@@ -7,7 +7,7 @@ import { createH2Server } from '#node/rpc/h2/server.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { NodeCalls } from './node-calls.ts';
 
-it('suggests restarting a node that identifies as Raftdeck but has no recorder', async () => {
+it('suggests a local cluster for a server that has no recorder', async () => {
   const server = createH2Server({
     services: [healthService()],
     listen: [{ host: '127.0.0.1', port: 0 }],
@@ -23,8 +23,8 @@ it('suggests restarting a node that identifies as Raftdeck but has no recorder',
     await calls.round(async () => void (await etcd.clients(url, Buffer.alloc(0))));
     await calls.settled();
     expect(calls.coverage()?.[0]?.problem).toMatchObject({
-      message: expect.stringContaining('node n1 runs an earlier release'),
-      hint: 'Restart the node with this release.',
+      message: expect.stringContaining('member n1 cannot report its clients'),
+      hint: 'Run your client against a local cluster of Raftdeck nodes.',
     });
   } finally {
     etcd.dispose();

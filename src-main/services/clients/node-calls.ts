@@ -72,33 +72,24 @@ export class NodeCalls {
       if (url === null) throw failure('Unavailable', clientsMessage('notRoutable'));
       await call(name, url);
     } catch (error) {
-      problem = toContractError(await this.#explain(name, url ?? '', error), silentLogger);
+      problem = toContractError(explain(name, error), silentLogger);
     }
     this.#outcomes.set(name, { problem, atMs: this.#source.clock.nowMs() });
   }
+}
 
-  async #explain(name: string, url: string, error: unknown): Promise<Error> {
-    const code = error instanceof RemoteError ? error.code : null;
-    if (code === 'PermissionDenied' || code === 'Unauthenticated') {
-      return failure(code, clientsMessage('rootOnly'), clientsMessage('rootOnlyHint'));
-    }
-    if (code !== 'Unsupported') {
-      return failure(
-        'Unavailable',
-        clientsMessage('nodeFailed', { name, cause: errorText(error) }),
-      );
-    }
-    if (errorMessage((error as RemoteError).cause).includes(LOOPBACK_ONLY)) {
-      const hint = clientsMessage('loopbackOnlyHint');
-      return failure('Unsupported', clientsMessage('loopbackOnly', { name }), hint);
-    }
-    const { etcd } = this.#source;
-    // The first release has only the second of these calls.
-    const isOwn = await Promise.any([etcd.checkOwnServer(url), etcd.inspectRaft(url, 0)]).then(
-      () => true,
-      () => false,
-    );
-    const id = isOwn ? 'nodeOutdated' : 'notOwnNode';
-    return failure('Unsupported', clientsMessage(id, { name }), clientsMessage(`${id}Hint`));
+function explain(name: string, error: unknown): Error {
+  const code = error instanceof RemoteError ? error.code : null;
+  if (code === 'PermissionDenied' || code === 'Unauthenticated') {
+    return failure(code, clientsMessage('rootOnly'), clientsMessage('rootOnlyHint'));
   }
+  if (code !== 'Unsupported') {
+    return failure('Unavailable', clientsMessage('nodeFailed', { name, cause: errorText(error) }));
+  }
+  if (errorMessage((error as RemoteError).cause).includes(LOOPBACK_ONLY)) {
+    const hint = clientsMessage('loopbackOnlyHint');
+    return failure('Unsupported', clientsMessage('loopbackOnly', { name }), hint);
+  }
+  const hint = clientsMessage('noRecorderHint');
+  return failure('Unsupported', clientsMessage('noRecorder', { name }), hint);
 }

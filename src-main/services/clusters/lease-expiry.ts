@@ -1,11 +1,8 @@
 import { sleep, systemClock } from '#base/clock.ts';
 import { leasePauseFile, setLeaseExpiryPaused } from '#base/lease-pause.ts';
 import type { Withdrawal } from '#contract/clusters/lease-holders.ts';
-import { failuresMessage } from '#messages/failures.ts';
 import { findUntold } from '#supervisor/lease-holders.ts';
-import { LEASE_PAUSE_FLAG } from '#supervisor/node-args.ts';
 import { unsupported } from '../session/protection.ts';
-import { failure } from '../shared/errors.ts';
 import type { Cluster } from './cluster.ts';
 
 /** A node that does not respond in this time notices the change by polling the file. */
@@ -16,16 +13,11 @@ const NOTICE_POLL_MS = 100;
 
 /**
  * Pauses or resumes lease expiry, also in a stopped cluster. It resolves once the nodes have sent their clients the new
- * TTL, so that a client can be stopped immediately. Throws Unsupported, FailedPrecondition.
+ * TTL, so that a client can be stopped immediately. Throws Unsupported.
  */
 export async function pauseLeaseExpiry(cluster: Cluster, isPaused: boolean): Promise<Withdrawal> {
-  const { supervisor, folder, name } = cluster;
+  const { folder, name } = cluster;
   if (folder === null) throw unsupported(name, 'leasePause');
-  const unaware = supervisor?.runningWithout(LEASE_PAUSE_FLAG) ?? [];
-  if (isPaused && unaware.length > 0) {
-    const names = unaware.join(', ');
-    throw failure('FailedPrecondition', failuresMessage('pauseNeedsRestart', { names }));
-  }
   setLeaseExpiryPaused(leasePauseFile(folder), isPaused);
   const { endpoints } = cluster.connectionSettings();
   await Promise.allSettled(endpoints.map((url) => cluster.etcd.checkOwnServer(url, LIMITS)));

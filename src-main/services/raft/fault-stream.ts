@@ -3,10 +3,7 @@ import { contextOf } from '#remote/call-parts.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { toRemoteError } from '#remote/errors.ts';
 
-/**
- * Yields a node's faults and every change of them, until the node stops or the signal aborts. Throws RemoteError, with
- * the code Unsupported for a node of an earlier release.
- */
+/** Yields a node's faults and every change of them, until the node stops or the signal aborts. Throws RemoteError. */
 export async function* watchFaults(
   etcd: Pick<EtcdConnection, 'openChannel'>,
   url: string,

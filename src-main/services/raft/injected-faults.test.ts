@@ -5,15 +5,10 @@ import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import type { NodeFaults } from '#contract/raft/raft.ts';
 import { FaultSet } from '#proto/raftdeck/inspect.ts';
-import { RemoteError } from '#remote/errors.ts';
 import { FAULTS_POLL_MS, InjectedFaults } from './injected-faults.ts';
 
 const NONE = FaultSet.create();
 const SLOW = FaultSet.fromPartial({ disk: { syncDelayMs: 200 } });
-const UNSUPPORTED = new RemoteError(
-  { code: 'Unsupported', outcome: 'refused', elsewhere: false, endpoint: '' },
-  'unknown method',
-);
 
 /** Follows two running nodes, whose reads stay pending until the test responds. */
 function follow({ hasStreams = false } = {}) {
@@ -36,7 +31,7 @@ function follow({ hasStreams = false } = {}) {
     read: (node) => new Promise((resolve) => reads.push({ node, resolve })),
     async *watch(node, signal) {
       watched.push(node);
-      if (!hasStreams) throw UNSUPPORTED;
+      if (!hasStreams) throw new Error('the connection was refused');
       for await (const [set] of on(streams, node, { signal })) {
         if (set === null) return;
         yield set as FaultSet;
@@ -107,16 +102,6 @@ it('reads a node in the next poll after its stream has ended', async () => {
   await poll();
   await respond('n2', SLOW);
   expect(sent()).toEqual(['', 'n2']);
-  expect(watched).toEqual(['n2', 'n2']);
-});
-
-it('tries to open a stream only once for each process of an earlier release', async () => {
-  const { respond, poll, setPid, watched } = follow();
-  for (const pid of [2, 2, 7]) {
-    setPid('n2', pid);
-    await poll();
-    await respond('n2', NONE);
-  }
   expect(watched).toEqual(['n2', 'n2']);
 });
 

@@ -5,7 +5,6 @@ import { Emitter } from '#base/emitter.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import type { FaultsView, NodeFaults } from '#contract/raft/raft.ts';
 import type { FaultSet } from '#proto/raftdeck/inspect.ts';
-import { RemoteError } from '#remote/errors.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { Poller } from '../shared/poller.ts';
 import { faultsOf, namesOf } from './raft-model.ts';
@@ -19,7 +18,7 @@ export interface InjectedFaultsOptions {
   /** Calls the listener when a node may have changed. */
   onNodes(listener: () => void): Disposable;
   read(node: string): Promise<FaultSet>;
-  /** Yields the faults and every change of them. Throws Unsupported for a node of an earlier release. */
+  /** Yields the faults and every change of them. */
   watch(node: string, signal: AbortSignal): AsyncIterable<FaultSet>;
   clock: Clock;
   wallClockMs(): number;
@@ -33,7 +32,7 @@ interface Reading {
   atMs: number;
 }
 
-/** Tracks the injected faults of a local cluster's nodes, through a stream or else with one small request per poll. */
+/** Tracks the injected faults of a local cluster's nodes, through a stream that each poll reopens if it has ended. */
 export class InjectedFaults implements Disposable {
   readonly #options: InjectedFaultsOptions;
   readonly #poller: Poller;
@@ -41,8 +40,6 @@ export class InjectedFaults implements Disposable {
   readonly #readings = new Map<string, Reading>();
   /** The nodes with a read in flight or an open stream, each with the controller that closes it. */
   readonly #pending = new Map<string, AbortController>();
-  /** The process ID of each node that has no stream, by name. */
-  readonly #polledOnly = new Map<string, number | null>();
 
   constructor(options: InjectedFaultsOptions) {
     this.#options = options;
@@ -102,12 +99,10 @@ export class InjectedFaults implements Disposable {
       const set = await this.#options.read(name);
       // A change that was noted in the meantime may be newer than this response.
       if (this.#readings.get(name) === before) this.#record(node, set);
-      if (signal.aborted || this.#polledOnly.get(name) === process.pid) return;
+      if (signal.aborted) return;
       for await (const changed of this.#options.watch(name, signal)) this.#record(node, changed);
-    } catch (error) {
+    } catch {
       // The last reading stays, because a fault may be the reason why the node does not respond.
-      const isUnsupported = error instanceof RemoteError && error.code === 'Unsupported';
-      if (isUnsupported) this.#polledOnly.set(name, process.pid);
     } finally {
       if (!signal.aborted) this.#pending.delete(name);
     }

@@ -83,10 +83,7 @@ function inLock(dir: string): Found | null {
   return lock.isHeld ? { pid, identity: { lockedDir: dir } } : { pid, identity: null };
 }
 
-/**
- * Looks up etcd, a node of an earlier release, or a new node that has not locked its control folder
- * yet.
- */
+/** Looks up etcd, or a node that has not locked its control folder yet. */
 async function byRecord(recorded: PidFile, paths: NodePaths): Promise<Found | null> {
   if (recorded.command.includes(CONTROL_FLAG) && recorded.startTime === null) {
     const hadLock = folderLock(paths.controlDir)?.pid === recorded.pid;
@@ -102,9 +99,7 @@ async function byRecord(recorded: PidFile, paths: NodePaths): Promise<Found | nu
   if (startTime !== null && expected !== null) {
     return startTime === expected ? { pid, identity: { startTime }, paused } : null;
   }
-  // Nodes of earlier releases lock only their state.
-  const locked = inLock(paths.stateDir);
-  return locked?.pid === pid ? locked : { pid, identity: null };
+  return { pid, identity: null };
 }
 
 /** Returns the error for a command on a node that `findOrphan` could not identify. */

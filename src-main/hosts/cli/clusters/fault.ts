@@ -120,7 +120,7 @@ async function inNamed(
   const login = user && { user: user.name, password: user.password };
   const result = await callUp<Result>(folder, failure, { ...selection, ...login });
   if (result !== undefined) return result;
-  const hint = 'start it, or restart it if an earlier Raftdeck version started it';
+  const hint = 'start it, and run this command again';
   throw new CodedError('Unavailable', `raftdeck up is not running in ${folder}`, { hint });
 }
 

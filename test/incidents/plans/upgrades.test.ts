@@ -201,7 +201,6 @@ describe.runIf(Object.values(PROGRAMS).every(Boolean))(
       const dead = members.pop() as Member;
       await dead.stop();
       await upgrader.lab.keys(members[0]);
-      shell.typedPassword = 'never-requested';
       const { stderr } = await shell.paste(upgrader.line(`members remove ${dead.name}`));
       const [command = ''] = /members remove \w+ --prepared/.exec(stderr) ?? [];
       expect(command, stderr).not.toBe('');

@@ -29,8 +29,7 @@ const SAMPLES: [string, Uint8Array][] = [
 /** A copied command has the same effect on the cluster as the action in the app. */
 describe.runIf(raftdeckWanted && has('etcdctl'))('copied commands', inFull, () => {
   let cluster: Cluster;
-  // The folder is inside the project, so that the script can resolve its package.
-  const dir = mkdtempSync(join(ROOT, 'dist', 'copied-'));
+  let dir: string;
   const shell = (action: KeyAction) => {
     const command = toEtcdctl(action, { endpoints: cluster.endpoints })('bash');
     if (command === null) throw new Error('etcdctl has no word for it');
@@ -52,6 +51,8 @@ describe.runIf(raftdeckWanted && has('etcdctl'))('copied commands', inFull, () =
     return found === undefined ? null : new Uint8Array(Buffer.from(found.value ?? '', 'base64'));
   };
   beforeAll(async () => {
+    // The folder is inside the project, so that the script can resolve its package.
+    dir = mkdtempSync(join(ROOT, 'dist', 'copied-'));
     cluster = await startCluster({ nodes: 3 });
   });
   afterAll(async () => {

@@ -18,7 +18,7 @@ const preload: Plugin = {
   },
 };
 
-/** start/code-cache.ts can only load CommonJS. */
+/** Node loads CommonJS faster than ES modules. */
 const commonJs: Plugin = {
   name: 'common-js',
   outputOptions: (given) => ({ ...given, format: 'cjs', strict: true, dynamicImportInCjs: false }),
@@ -62,19 +62,17 @@ const quickAddresses: Plugin = {
   },
 };
 
-const codeCache = { 'code-cache': 'src-main/start/code-cache.ts' };
-
 const PROGRAMS: Record<string, { plugins: Plugin[]; input: Record<string, string> }> = {
   node: {
     plugins: [commonJs],
-    input: { main: 'src-main/start/node.ts', node: 'src-main/node/main.ts', ...codeCache },
+    input: { main: 'src-main/start/node.ts', node: 'src-main/node/main.ts' },
   },
   cli: {
     plugins: [commonJs, builtNode, quickAddresses, testingTypes],
     input: {
       cli: 'src-main/hosts/cli/main.ts',
       testing: 'src-main/hosts/testing/index.ts',
-      ...codeCache,
+      'compile-cache': 'src-main/start/compile-cache.ts',
     },
   },
   // An ES module, because Electron waits for the top-level await of its entry point.

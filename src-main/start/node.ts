@@ -1,7 +1,9 @@
 /** The entry point of the node process, built as dist/main/node/main.js. */
-import { join } from 'node:path';
+import { createRequire } from 'node:module';
 import type * as Main from '../node/main.ts';
-import { loadCached } from './code-cache.ts';
+import { useCompileCache } from './compile-cache.ts';
 
-const main = loadCached(join(import.meta.dirname, 'node.js')) as typeof Main;
+useCompileCache();
+// An import would load the node before the cache is enabled.
+const main = createRequire(import.meta.filename)('./node.js') as typeof Main;
 main.runNode(process.argv.slice(2)).then((code) => process.exit(code));

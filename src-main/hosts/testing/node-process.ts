@@ -131,7 +131,7 @@ export class NodeProcess {
     await within(this.#timeoutMs, this.#exited, () => this.#late('shutDown', this.#timeoutMs));
   }
 
-  /** Closes the channel, which makes the node exit. Unlike a kill, that lets it save its code cache. */
+  /** Closes the channel, which makes the node exit. Unlike a kill, that lets it save its compile cache. */
   async stop(): Promise<void> {
     if (this.#child.connected) this.#child.disconnect();
     if (!(await settlesWithin(EXIT_WITHIN_MS, this.#exited, ownerClock))) await this.kill();

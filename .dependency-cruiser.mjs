@@ -5,6 +5,8 @@ const renderer = (...paths) => paths.map((path) => `src-renderer/${path}`);
 
 const ANYWHERE = main(
   'messages/',
+  'base/byte-order.ts',
+  'base/duration.ts',
   'base/message.ts',
   'base/text-encoding.ts',
   'base/yaml-keys.ts',

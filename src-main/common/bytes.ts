@@ -1,11 +1,5 @@
 // Parses text that may not be valid hex or base64.
 
-export { equalBytes } from '#base/byte-order.ts';
-
-export function toBase64(bytes: Uint8Array): string {
-  return bytes.toBase64();
-}
-
 /** Parses hex digits, ignoring whitespace. Returns null for invalid input. */
 export function fromHex(text: string): Uint8Array | null {
   try {

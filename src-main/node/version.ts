@@ -1,7 +1,5 @@
 import manifest from '../../package.json' with { type: 'json' };
 
-export { compareVersions } from '#base/version.ts';
-
 /** The node's own version, used in logs and in the peer handshake. */
 export const NODE_VERSION: string = manifest.version;
 

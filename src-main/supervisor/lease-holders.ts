@@ -60,15 +60,14 @@ function toHolders(holds: readonly Hold[]): LeaseHolder[] {
   const holders = new Map<number | string, LeaseHolder>();
   for (const { id, client = '', process } of holds) {
     const key = process?.pid ?? client;
-    const holder = holders.get(key) ?? {
+    const holder = holders.getOrInsertComputed(key, () => ({
       name: process?.name || (client.replace(/^[\da-f.:]*:/, '').split(' ')[0] ?? ''),
       pid: process?.pid ?? null,
       leases: [],
       hasExited: process === undefined ? null : hasExited(process),
-    };
+    }));
     const lease = idToHex(BigInt(id));
     if (!holder.leases.includes(lease)) holder.leases.push(lease);
-    holders.set(key, holder);
   }
   return [...holders.values()];
 }

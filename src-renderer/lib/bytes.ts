@@ -6,7 +6,7 @@ import * as escapes from '#common/escapes.ts';
 import { plainTextOf } from '#common/values/encodings.ts';
 
 export { compareBytes, equalBytes, prefixRangeEnd } from '#base/byte-order.ts';
-export { fromBase64, fromHex, toBase64 } from '#common/bytes.ts';
+export { fromBase64, fromHex } from '#common/bytes.ts';
 export { utf8Decode, utf8Encode } from '#common/escapes.ts';
 
 const { utf8Decode, utf8Encode } = escapes;

@@ -71,17 +71,16 @@ function buildTree(loads: readonly KeyLoad[], { prefixesOf }: PlaceRules): Place
       const siblings = parent?.children ?? roots;
       const kind = bytes === key ? 'key' : 'prefix';
       const name = `${kind} ${decoder.decode(bytes.subarray(parent?.bytes.length))}`;
-      const place: Place = siblings.get(name) ?? {
+      const place = siblings.getOrInsertComputed(name, () => ({
         bytes,
         kind,
         changes: 0,
         weight: 0,
         folders: [...path],
         children: new Map(),
-      };
+      }));
       place.changes += changes;
       place.weight += weight;
-      siblings.set(name, place);
       path.push(place);
     }
   }

@@ -3,10 +3,10 @@
  * credentials are guessed.
  */
 
+import { equalBytes } from '#base/byte-order.ts';
 import type { DiffSummary } from '#contract/diff/diff.ts';
 import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
 import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/decoded.ts';
-import { equalBytes } from '../bytes.ts';
 import { findWriter } from '../kubernetes/field-manager.ts';
 import { printBinary } from './binary-text.ts';
 import { mayBeCredential } from './credentials.ts';

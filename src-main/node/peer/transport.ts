@@ -108,13 +108,7 @@ export class PeerTransport implements PeerNetwork {
   /** Sends one frame per member, or several if the entries exceed FRAME_BYTES, as for a lagging member. */
   send(group: number, messages: Message[]): void {
     if (messages.length === 0) return;
-    const byMember = new Map<bigint, Message[]>();
-    for (const message of messages) {
-      const list = byMember.get(message.to);
-      if (list === undefined) byMember.set(message.to, [message]);
-      else list.push(message);
-    }
-    for (const [id, list] of byMember) {
+    for (const [id, list] of Map.groupBy(messages, ({ to }) => to)) {
       const sender = this.#senders.get(id);
       for (const part of batches(list, entryBytes, FRAME_BYTES)) sender?.send(group, part, [], []);
     }

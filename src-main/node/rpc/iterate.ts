@@ -41,11 +41,10 @@ export async function* iterate(
       } else if (ended) {
         return;
       } else {
-        const arrival = new Promise<void>((resolve) => {
-          wake = resolve;
-        });
+        const arrival = Promise.withResolvers<void>();
+        wake = arrival.resolve;
         stream.resume();
-        await arrival;
+        await arrival.promise;
       }
     }
   } finally {

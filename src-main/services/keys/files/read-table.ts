@@ -52,8 +52,7 @@ const shapes = new WeakMap<TextFile, TableShape | null>();
 
 /** Returns null if the text is not a table. Throws ParseError. */
 export function tableShape(file: TextFile): TableShape | null {
-  if (!shapes.has(file)) shapes.set(file, detectShape(file));
-  return shapes.get(file) ?? null;
+  return shapes.getOrInsertComputed(file, detectShape);
 }
 
 function detectShape(file: TextFile): TableShape | null {

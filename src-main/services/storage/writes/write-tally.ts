@@ -37,17 +37,16 @@ export class WriteTally {
   add({ key, value, version }: Pick<KeyValue, 'key' | 'value' | 'version'>): void {
     const name = latin1(key);
     // The copy keeps the response, with its values, from staying in memory.
-    const tallied = this.#keys.get(name) ?? {
+    const tallied = this.#keys.getOrInsertComputed(name, () => ({
       key: Uint8Array.from(key),
       changes: 0,
       weight: 0,
       createdBytes: 0,
-    };
+    }));
     const bytes = key.length + value.length;
     tallied.changes += 1;
     tallied.weight += bytes;
     if (version === 1) tallied.createdBytes += bytes;
-    this.#keys.set(name, tallied);
     this.writes += 1;
     this.bytes += bytes;
   }

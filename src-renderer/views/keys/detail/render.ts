@@ -6,7 +6,7 @@ import { messagePackText } from '#common/values/message-pack.ts';
 import { MAX_LAYERS, MAX_UNPACKED_BYTES } from '#common/values/packing.ts';
 import { unpack } from '#common/values/unpack.ts';
 import { decodeWire, printWire } from '#common/values/wire.ts';
-import { fromBase64, toBase64, utf8Decode } from '#lib/bytes.ts';
+import { fromBase64, utf8Decode } from '#lib/bytes.ts';
 import { toHexText } from '#lib/text/hex.ts';
 import { checkJson, formatJson } from '#lib/text/json-text.ts';
 import type { Language } from './code-editor/languages.ts';
@@ -35,7 +35,7 @@ export function renderNow(value: Uint8Array, kind: ViewKind): Shown | null {
     case 'hex':
       return { kind: 'bytes', bytes: value, facts: [] };
     case 'base64':
-      return asText(wrapped(toBase64(value)), 'text');
+      return asText(wrapped(value.toBase64()), 'text');
     case 'json':
       return renderJson(utf8Of(value));
     case 'yaml':

@@ -145,17 +145,15 @@ export class LocksModel {
   /** Converts a result only once, because its times refer to its arrival. `before` has the earlier expiry times. */
   #itemsOf(list: LockList, before: ReadonlyMap<string, number | null>): LockItem[] {
     const nowMs = this.#nowMs();
-    const items =
-      this.#converted.get(list) ??
+    return this.#converted.getOrInsertComputed(list, () =>
       list.locks.map((lock) => {
         const id = displayBytes(lock.name);
         const { lease } = lock;
         const endMs =
           lease === null ? null : estimateEnd(before.get(id) ?? null, signedSeconds(lease), nowMs);
         return { ...lock, id, endMs };
-      });
-    this.#converted.set(list, items);
-    return items;
+      }),
+    );
   }
 }
 

@@ -102,9 +102,9 @@ function groupNumbered(nodes: readonly Outline[]): Outline[] {
       children.push(child);
       continue;
     }
-    const item = items.get(itemName) ?? createNode(itemName);
-    if (!items.has(itemName)) children.push(item);
-    items.set(itemName, item);
+    const isNew = !items.has(itemName);
+    const item = items.getOrInsertComputed(itemName, () => createNode(itemName));
+    if (isNew) children.push(item);
     item.children.push({ ...child, name });
   }
   return children;

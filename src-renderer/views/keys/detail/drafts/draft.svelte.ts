@@ -1,7 +1,7 @@
 import { isSensitive } from '#common/values/sensitive.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
-import { equalBytes, fromBase64, toBase64, utf8Encode } from '#lib/bytes.ts';
+import { equalBytes, fromBase64, utf8Encode } from '#lib/bytes.ts';
 import { parseHexText, toHexText } from '#lib/text/hex.ts';
 import { checkJson, formatJson } from '#lib/text/json-text.ts';
 import type { EditorMemory } from '../code-editor/code-editor.ts';
@@ -491,7 +491,7 @@ function editMode(
 /** Converts bytes to editor text with LF line endings, or returns null if a text mode gets binary data. */
 function decode(bytes: Uint8Array, mode: DraftMode, oneLine: boolean): string | null {
   if (mode === 'hex') return toHexText(bytes);
-  if (mode === 'base64') return toBase64(bytes);
+  if (mode === 'base64') return bytes.toBase64();
   const { text } = inspectContent(bytes);
   if (text === null) return null;
   const lines = text.replace(/\r\n?/g, '\n');

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { collectGarbage, collectWhenIdle } from './idle-memory.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Causes that no test provokes in a real member. The lines are written after the source of etcd and its wrappers. */
 import { describe, expect, test } from 'vitest';
 import { recordedLog } from './testing/recordings.ts';

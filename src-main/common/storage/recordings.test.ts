@@ -1,3 +1,4 @@
+// @module-tag integration
 // Checks the model and the forecast against the curves that testing/record.ts recorded on real etcd.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { ValueDecoder } from '#services/values/value-decoder.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { AlarmRequest_AlarmAction as Action, AlarmType, type Member } from '#proto/etcd/rpc.ts';
 import type { ConfState } from '#proto/raftdeck/raft.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Machine } from '../apply/testing/machine.ts';
 import { STORE_KINDS, type StoreHome } from '../apply/testing/stores.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { ListCache, NO_END, type ReadPairs } from './list-cache.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { type Ledger, LONG_TTL } from '#base/lease-ledger.ts';

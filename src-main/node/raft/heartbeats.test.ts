@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { type Message, MessageType } from '#proto/raftdeck/raft.ts';
 import { Cluster } from './testing/cluster.ts';

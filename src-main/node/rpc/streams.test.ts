@@ -1,3 +1,4 @@
+// @module-tag integration
 import { once } from 'node:events';
 import { type ServiceError, status } from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import type { FileHandle } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { temporaryFile } from '#base/fs/temporary-file.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect as connectPlain, type Server } from 'node:net';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, it } from 'vitest';
 import { MAX_ENTRY_CHANGES } from '#contract/history/history.ts';
 import { AllChanges, MAX_NAMED_BYTES } from './all-changes.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, it, vi } from 'vitest';
 import type { ChangeSearch } from '#common/changes/change-filter.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';

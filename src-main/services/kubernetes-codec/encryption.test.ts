@@ -1,3 +1,4 @@
+// @module-tag integration
 // test/compat/kubernetes-codec.test.ts decrypts what a real API server encrypted.
 import { createCipheriv } from 'node:crypto';
 import { inspect } from 'node:util';

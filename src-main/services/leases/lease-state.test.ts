@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import type { LeaseState } from '#contract/leases/lease-state.ts';
 import {

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { ResponseHeader, StatusResponse } from '#proto/etcd/rpc.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, test } from 'vitest';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { ClusterSamples } from './cluster-samples.ts';

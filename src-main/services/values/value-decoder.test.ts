@@ -1,3 +1,4 @@
+// @module-tag integration
 import { deflateSync, gzipSync } from 'node:zlib';
 import { encode } from '@msgpack/msgpack';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { EndpointTest } from '#contract/clusters/profiles.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { type Call, linearize, type Model } from './wing-gong.ts';

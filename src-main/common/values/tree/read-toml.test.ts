@@ -1,3 +1,4 @@
+// @module-tag integration
 import { parse } from 'smol-toml';
 import { expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** The rules on written WALs. test/incidents/folders compares them with real etcd. */
 import { expect, test } from 'vitest';
 import { seededRandom } from '#base/prng.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { encodeDelete, encodePut, revisionKey } from '../../storage/schema/revisions.ts';
 import { encodeEvents, type LogEvent } from '../log/log-events.ts';

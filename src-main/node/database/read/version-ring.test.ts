@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { collidingKeys } from '../testing/colliding-keys.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { beforeEach, expect, it } from 'vitest';
 import { silentLogger } from '#base/logger.ts';
 import { LiveBackend } from '../../api/testing/live-backend.ts';

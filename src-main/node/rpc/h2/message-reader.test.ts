@@ -1,3 +1,4 @@
+// @module-tag integration
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';

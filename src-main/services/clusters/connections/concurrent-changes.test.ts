@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Tests that changes of saved connections lose nothing if they overlap. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { silentLogger } from '#base/logger.ts';

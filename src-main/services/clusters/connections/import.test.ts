@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Exports and imports connections through the contract. No address is contacted. */
 import { expect, it, onTestFinished } from 'vitest';
 import { removeDir, tempDir } from '#test/support/tools.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Checks the plans for the recorded incidents. test/incidents follows plans on running clusters. */
 import { expect, test } from 'vitest';
 import { DEPLOYMENTS } from '#common/diagnosis/deployments.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Runs the plans of a log and of a diagnosis like programs, on the effects that their sentences declare. */
 import { describe, expect, test } from 'vitest';
 import type { MessageRef } from '#base/message.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 import { describe, expect, it } from 'vitest';
 import { createKeyMatcher, type MatchQuery } from './key-matcher.ts';
 

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Every supported way to pass an address, credentials and the TLS switch, and the lookalikes that must be ignored. */
 import { describe, expect, it } from 'vitest';
 import { settingFor } from '#common/shell/command.ts';

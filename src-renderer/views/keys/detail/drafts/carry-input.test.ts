@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, test } from 'vitest';
 import { utf8Decode, utf8Encode } from '#lib/bytes.ts';
 import { applyEdits, type TextInput } from '../code-editor/text-edits.ts';

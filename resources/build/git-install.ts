@@ -27,6 +27,8 @@ export function undoGlobalLink(clone: string): boolean {
 export function installBuildTools(root: string): void {
   if (existsSync(join(root, 'node_modules', 'vite'))) return;
   const flags = '--global=false --location=project --include=dev --include=optional';
+  // The engines of a build tool do not matter to the user, who gives --engine-strict for Raftdeck's.
+  const lenient = '--engine-strict=false --ignore-scripts --dry-run=false';
   // `npm pack --json` prints its result on stdout.
-  execSync(`npm ci ${flags} --ignore-scripts --dry-run=false`, { cwd: root, stdio: [0, 2, 2] });
+  execSync(`npm ci ${flags} ${lenient}`, { cwd: root, stdio: [0, 2, 2] });
 }

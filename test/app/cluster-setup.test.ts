@@ -12,7 +12,7 @@ import { until } from '#base/testing/wait.ts';
 import { TestClient } from '../support/client.ts';
 import { inFull } from '../support/full.ts';
 import { readExample } from '../support/manual-examples.ts';
-import { findProgram, has, programPath } from '../support/programs/find.mjs';
+import { findProgram, has, programPath } from '../support/programs/find.ts';
 import { etcdctl, url } from '../support/tools.ts';
 import { BIN, nodePids, raftdeck, requireBuild } from './raftdeck.ts';
 import { workspace } from './reset/workspace.ts';

@@ -29,7 +29,9 @@ describe('the npm package', () => {
     const { stdout } = await run('npm', ['pack', '--json', '--pack-destination', home], {
       cwd: ROOT,
     });
-    const [{ size, files }] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [Packed];
+    // npm 11 prints an array of packages, and npm 12 an object. The build may print before that.
+    const json = stdout.slice(stdout.search(/^[[{]$/m));
+    const [{ size, files }] = Object.values(JSON.parse(json)) as [Packed];
     packed = files.map(({ path }) => normalize(path));
     expect(stdout).toContain('dist/THIRD-PARTY-NOTICES.txt');
     expect(size).toBeLessThan(5_900_000);

@@ -50,7 +50,7 @@ async function upgrade(): Promise<void> {
   await shell(`cd clone && git init -q && git add -A && git ${commit}`);
   await shell('npm install -g --install-links ./old');
   expect(await shell('global/bin/raftdeck --version')).toBe('0.0.1\n');
-  await shell('npm install -g --engine-strict --allow-git=all "git+file://$PWD/clone"');
+  await shell('npm install -g --engine-strict --allow-git=root "git+file://$PWD/clone"');
 
   const modules = join(home, 'global', 'lib', 'node_modules');
   expect(readdirSync(modules)).toEqual(['raftdeck']);

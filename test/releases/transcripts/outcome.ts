@@ -38,18 +38,15 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
 }
 
-/** Describes the differences from a release that the script does not accept, and accepted ones that do not occur. */
-export function breaks(step: Step, release: string, then: Outcome, now: Outcome): string[] {
+/** Describes the differences that the script does not mark as changed, and marks that no longer apply. */
+export function breaks({ line, changedPaths }: Step, then: Outcome, now: Outcome): string[] {
   const parts = ['code', 'stdout', 'headers', 'files', 'keys'] as const;
   const found = parts.flatMap((part) => differences(then[part], now[part], part));
-  const accepted = step.accepted.flatMap((one) =>
-    one.releases.includes(release) ? one.paths : [],
-  );
   const isWithin = (path: string, outer: string) => `${path}.`.startsWith(`${outer}.`);
-  const unexpected = found.filter(([path]) => !accepted.some((one) => isWithin(path, one)));
-  const outdated = accepted.filter((one) => !found.some(([path]) => isWithin(path, one)));
+  const unexpected = found.filter(([path]) => !changedPaths.some((one) => isWithin(path, one)));
+  const outdated = changedPaths.filter((one) => !found.some(([path]) => isWithin(path, one)));
   return [
     ...unexpected.map((difference) => difference.join(' ')),
     ...outdated.map((path) => `${path} no longer differs`),
-  ].map((problem) => `release ${release}, ${step.line}: ${problem}`);
+  ].map((problem) => `${line}: ${problem}`);
 }

@@ -1,7 +1,5 @@
-/** The language of the scripts that releases run to record a transcript. README.md describes it. */
+/** The language of the scripts that a release runs to record a transcript. README.md describes it. */
 export interface Script {
-  /** The first release that has all the commands and flags of the script. */
-  since: number;
   isInGate?: true;
   /**
    * `etcd` sets $ETCD. `postgres` and `shards` set $DATABASE to a plain or a sharded database.
@@ -20,25 +18,16 @@ export interface Step {
   /** The file for standard input. */
   input: string | undefined;
   isBackground: boolean;
-  accepted: AcceptedDifference[];
-}
-
-export interface AcceptedDifference {
-  releases: string[];
-  /** Paths in the outcome, such as `code` or `stdout.0.version`. */
-  paths: string[];
-  reason: string;
+  /** The parts of the outcome that differ from the recording on purpose, such as `code` or `stdout.0.version`. */
+  changedPaths: string[];
 }
 
 export function stepsOf(script: Script): Step[] {
   const steps: Step[] = [];
   for (const line of script.steps.split('\n').map((one) => one.trim())) {
-    const [, releases, paths, reason] = /^differs from ([\d ]+) in (.+?): (.+)$/.exec(line) ?? [];
-    if (releases && paths && reason) {
-      steps
-        .at(-1)
-        ?.accepted.push({ releases: releases.split(' '), paths: paths.split(' '), reason });
-    } else if (line !== '') steps.push(parseStep(line));
+    const paths = /^changed in (.+?): .+$/.exec(line)?.[1];
+    if (paths !== undefined) steps.at(-1)?.changedPaths.push(...paths.split(' '));
+    else if (line !== '') steps.push(parseStep(line));
   }
   return steps;
 }
@@ -53,7 +42,7 @@ export function parseStep(line: string): Step {
   const isBackground = words.at(-1) === '&';
   if (isBackground) words.pop();
   const input = words.at(-2) === '<' ? words.splice(-2)[1] : undefined;
-  return { line, variables, words, input, isBackground, accepted: [] };
+  return { line, variables, words, input, isBackground, changedPaths: [] };
 }
 
 /** Returns the steps that `write` gives for each item. */

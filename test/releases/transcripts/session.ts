@@ -7,7 +7,7 @@ import { freePorts } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { spreadOverForeignTables } from '../../support/database-engines.ts';
 import { sharedPostgres } from '../../support/postgres.ts';
-import { programPath } from '../../support/programs/find.mjs';
+import { programPath } from '../../support/programs/find.ts';
 import type { Reply } from '../program.ts';
 import { inProcess, type Result, Running, type Shell } from './commands.ts';
 import { changes, filesIn, keysIn, type State } from './effects.ts';

@@ -12,7 +12,7 @@ const TYPE_ONLY = [
 /** `raftdeck nodes` prints the status immediately, so these fields may not have settled yet. */
 const WHILE_STARTING = /^(health|leader|upCount|term|revision|role|version|error|examined)$/;
 /** The commands that print a diagnosis. */
-const DIAGNOSES = /^raftdeck (doctor|clusters|nodes) /;
+const DIAGNOSES = /^raftdeck (doctor|status|clusters|nodes) /;
 /** The checks that can run depend on the number of samples, and the texts of findings, steps and notes are for people. */
 const IN_DIAGNOSIS = /^(checks|skipped|title|summary|consequence|advice|text|warning|notes)$/;
 /** Rates are null until the cluster has been observed for some time, and an old etcd stores no version. */

@@ -29,9 +29,7 @@ const COMMANDS = [
   'export',
   'import keys.csv',
   'undo b2',
-  'go-on b1',
   'cancel',
-  'put-away b1',
   'operations',
 ];
 const LATER_COMMANDS = [
@@ -42,16 +40,12 @@ const LATER_COMMANDS = [
   'resume b2',
   'forget b2',
 ];
-/** Flags that the fourth release added to the commands that connect. */
 const LIMITS = '--write-out json --command-timeout 1m --dial-timeout 30s';
 const DISTINCT = '--distinct-from twin';
 const files = { 'keys.csv': 'key,value\n/d,4\n' };
-const IGNORED =
-  'differs from 3 in code stdout: 0.3.0 rejected variables that do not apply to the cluster';
 
 export const ACCESS: Record<string, Script> = {
   access: {
-    since: 2,
     files,
     steps: `${SECURED_NODE}
       ${each(COMMANDS, (command) => `raftdeck keys ${command} ${ADDRESS} --user root:secret ${COMMON}`)}
@@ -59,16 +53,14 @@ export const ACCESS: Record<string, Script> = {
       ${VARIABLES} ETCDCTL_USER=root:wrong raftdeck keys get /a1
       ${VARIABLES} raftdeck keys get /a1`,
   },
-  'access-3': {
-    since: 3,
+  'access-second-cluster': {
     files,
     steps: `${SECURED_NODE}
       ${each([...COMMANDS, ...LATER_COMMANDS], (command) => `raftdeck keys ${command} ${LOGIN} ${COMMON}`)}
       RAFTDECK_TO_PASSWORD=secret raftdeck keys diff ${LOGIN} --to-endpoints $URL0 --to-user root
       raftdeck backup --to backups ${LOGIN} --json --data-dir .other`,
   },
-  'access-4': {
-    since: 4,
+  'access-timeouts': {
     files,
     steps: `${SECURED_NODE}
       raftdeck connections add twin --endpoints $URL8 --no-test --data-dir .other
@@ -81,15 +73,12 @@ export const ACCESS: Record<string, Script> = {
       observe $URL0 secret
       raftdeck backup --to backups ${LOGIN} ${LIMITS} --data-dir .other
       raftdeck clusters status ${LOGIN} ${LIMITS} --data-dir .other
-      differs from 4 in stdout.0.findings.0.nextStep.command stdout.0.findings.1.nextStep.command stdout.0.findings.2.nextStep.command: 0.4.0 guessed a command for the member's host, with a placeholder in it
       raftdeck doctor --no-hash ${LOGIN} ${LIMITS} --json --data-dir .other
-      differs from 4 in stdout.0.findings.0.nextStep.command stdout.0.findings.1.nextStep.command stdout.0.findings.2.nextStep.command: 0.4.0 guessed a command for the member's host, with a placeholder in it
       raftdeck connections add prod ${ADDRESS} --user root --password secret --write-out json
       raftdeck connections edit prod ${LOGIN} --write-out json
       raftdeck exec --cluster prod ${CERTIFICATES} --insecure-skip-tls-verify --user root --password secret --confirm prod --data-dir .data -- '$NODE' -e process.exitCode=7`,
   },
-  'access-5': {
-    since: 5,
+  'access-repairs': {
     steps: `${SECURED_NODE}
       raftdeck connections add twin --endpoints $URL8 --no-test --data-dir .other
       ${each(
@@ -110,15 +99,13 @@ export const ACCESS: Record<string, Script> = {
       raftdeck connections edit prod ${LOGIN} ${DISTINCT} --json --data-dir .other
       raftdeck exec --node one ${LOGIN} ${DISTINCT} --data-dir .other -- '$NODE' -e process.exitCode=7`,
   },
-  'access-6': {
-    since: 6,
+  'access-peer-urls': {
     steps: `${SECURED_NODE}
       raftdeck connections add twin --endpoints $URL8 --no-test --data-dir .other
       raftdeck members add --peer-urls $URL6 --name two --deployment kubeadm ${LOGIN} --json
       raftdeck members update $URL6 --peer-urls $URL7 --force ${LOGIN} --confirm any --json --data-dir .other ${LIMITS} ${DISTINCT}`,
   },
-  'access-8': {
-    since: 8,
+  'access-growth-and-undo': {
     steps: `${SECURED_NODE}
       raftdeck connections add twin --endpoints $URL8 --no-test --data-dir .other
       raftdeck storage growth ${LOGIN} --confirm any --json --data-dir .other ${LIMITS} ${DISTINCT}
@@ -126,10 +113,9 @@ export const ACCESS: Record<string, Script> = {
       raftdeck keys put /a 1 ${LOGIN} ${COMMON}
       raftdeck keys delete --prefix /a --yes ${LOGIN} ${COMMON}
       let ID 0.id
-      ${each(['undo', 'resume', 'go-on'], (command) => `raftdeck keys ${command} $ID --no-download ${LOGIN} ${COMMON}`)}`,
+      ${each(['undo', 'resume'], (command) => `raftdeck keys ${command} $ID --no-download ${LOGIN} ${COMMON}`)}`,
   },
   variables: {
-    since: 2,
     isInGate: true,
     steps: `${DEV}
       put /a 1
@@ -137,20 +123,16 @@ export const ACCESS: Record<string, Script> = {
       http_proxy=$URL9 HTTPS_PROXY=$URL9 raftdeck keys get /a
       ${each(
         ['CACERT=ca.pem', 'KEY=client.pem', 'USER=ann', 'PASSWORD=secret', 'AUTH_JWT_TOKEN=x'],
-        (variable) => `ETCDCTL_${variable} raftdeck keys get /a --cluster dev\n${IGNORED}`,
+        (variable) => `ETCDCTL_${variable} raftdeck keys get /a --cluster dev`,
       )}
       ETCDCTL_CACERT=ca.pem raftdeck keys get /a --endpoints $URL0 --data-dir .other
-      ${IGNORED}
       ETCDCTL_CACERT=ca.pem raftdeck clusters snapshot dev dev.db
-      differs from 3 in code files: 0.3.0 rejected variables that do not apply to the cluster
-      raftdeck keys get /a --endpoints $URL0 --cacert ca.pem --data-dir .other
-      differs from 2 in code stdout: 0.2.0 used plain text although the command asked to verify the server`,
+      raftdeck keys get /a --endpoints $URL0 --cacert ca.pem --data-dir .other`,
   },
-  'access-11': {
-    since: 11,
+  'access-changes': {
     steps: `${SECURED_NODE}
       raftdeck connections add twin --endpoints $URL8 --no-test --data-dir .other
       put /a 1
-      ${each(['changes', 'revert 2 --yes'], (command) => `raftdeck keys ${command} ${LOGIN} ${COMMON} ${LIMITS} ${DISTINCT}`)}`,
+      ${each(['changes', 'revert 2 -y'], (command) => `raftdeck keys ${command} ${LOGIN} ${COMMON} ${LIMITS} ${DISTINCT}`)}`,
   },
 };

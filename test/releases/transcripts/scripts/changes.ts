@@ -15,14 +15,14 @@ const ACCIDENT = `
   put /app/c later`;
 
 export const CHANGES: Record<string, Script> = {
-  'changes-11': {
-    since: 11,
+  changes: {
     files: { revisions: '8\n' },
     steps: `${DEV}${ACCIDENT}
       raftdeck keys changes /app/ --cluster dev --json
       raftdeck keys changes --rev 2..5 --rev 7 --limit 3 --replay --skip-forbidden --json
       raftdeck keys changes --prefix /app/ --deleted --search tea --escapes --write-out json
       raftdeck keys changes --since 10m --json
+      raftdeck keys changes --rev 6 --per-key
       raftdeck keys revert 6 --prefix /app/ --dry-run --json
       raftdeck keys revert 6 --prefix /app/
       raftdeck keys revert 2.. --since 10m --yes

@@ -1,11 +1,8 @@
 /** Local clusters, `up`, and the commands that start the app. */
 import { each, type Script } from '../script.ts';
-import { DEV, NEWER_ETCD, post } from './common.ts';
+import { DEV, post } from './common.ts';
 
 const COMMON = '--json --confirm dev --data-dir .data';
-const VERSION = `differs from 1 2 in stdout.0.nodes.0.version: ${NEWER_ETCD}`;
-const LAST_EXIT =
-  'differs from 1 2 in stdout.0.nodes.0.lastExit: 0.3.0 reworded this description from "ended" to "exited"; the field state is unchanged';
 const BY_FLAG = '--cluster dev --write-out json';
 const CLIENT_HOST = '--client-host etcd.test=127.0.0.1';
 const PORT_IN_USE = {
@@ -16,92 +13,68 @@ const PORT_IN_USE = {
 };
 const TLS = '.data/clusters/dev/tls';
 
-const NOT_STARTING =
-  'a cluster whose only node is paused has no quorum, but was reported as starting';
-const ALL_PAUSED = `
-  differs from 4 5 in stdout.0.findings: ${NOT_STARTING}
-  differs from 5 in stdout.0.steps: ${NOT_STARTING}`;
-
 export const CLUSTERS: Record<string, Script> = {
   clusters: {
-    since: 1,
     isInGate: true,
     steps: `
       raftdeck --version
-      differs from 1 2 3 4 5 6 7 8 9 10 11 in stdout: the version has changed
+      changed in stdout: it is a new version
       raftdeck clusters create dev --nodes 1 --base-port $PORT0 ${COMMON}
-      ${VERSION}
       observe $URL0
       put /a 1
       raftdeck clusters status dev ${COMMON}
-      ${VERSION}
       raftdeck clusters status missing
+      raftdeck status --cluster dev --json
+      raftdeck members list --cluster dev --json
       raftdeck clusters snapshot dev dev.db --node n1 ${COMMON}
       raftdeck clusters snapshot dev dev.db
       raftdeck clusters create idle --base-port $PORT4 --no-start --json
       raftdeck clusters create even --nodes 2
       raftdeck clusters restore dev.db copy --nodes 1 --base-port $PORT2 --no-start ${COMMON}
       raftdeck clusters start copy ${COMMON}
-      ${VERSION}
       observe $URL2
       raftdeck nodes restart dev n1 ${COMMON}
-      ${LAST_EXIT}
       raftdeck clusters stop dev ${COMMON}
-      ${LAST_EXIT}
       raftdeck clusters remove dev
       raftdeck clusters remove dev --yes --keep-data ${COMMON}
       raftdeck clusters list ${COMMON}`,
   },
   nodes: {
-    since: 1,
     steps: `
       raftdeck clusters create dev --nodes 1 --base-port $PORT0
       raftdeck nodes pause dev n1 ${COMMON}
-      ${ALL_PAUSED}
       raftdeck nodes resume dev n1 ${COMMON}
       raftdeck nodes kill dev n1 ${COMMON}
-      ${LAST_EXIT}
       raftdeck nodes start dev n1 ${COMMON}
       raftdeck nodes stop dev n1 ${COMMON}
-      ${LAST_EXIT}
       raftdeck nodes stop dev n9`,
   },
   'no-quorum': {
-    since: 2,
     steps: `
       raftdeck clusters create dev --base-port $PORT0
       ${post('kv/range', { key: btoa('a') })}
       raftdeck nodes kill dev n2
       raftdeck nodes kill dev n3
       ${post('kv/range', { key: btoa('a'), serializable: true })}
-      ${post('maintenance/defragment')}
-      differs from 3 in code stdout: 0.3.0 needed a quorum to defragment, unlike etcd`,
+      ${post('maintenance/defragment')}`,
   },
   secured: {
-    since: 2,
     steps: `${DEV}
       put /a 1
       observe
       raftdeck clusters snapshot dev dev.db
       raftdeck clusters secure dev
       raftdeck clusters secure dev --yes ${COMMON}
-      ${VERSION}
       raftdeck keys get /a
       raftdeck clusters unsecure dev --yes ${COMMON}
-      ${VERSION}
       raftdeck clusters start dev --other-ports --json
-      ${VERSION}
       raftdeck clusters create new --tls --nodes 1 --base-port $PORT2 --json
-      ${VERSION}
       raftdeck clusters restore dev.db copy --tls --nodes 1 --base-port $PORT4 --json
-      ${VERSION}
       raftdeck keys get /a --cluster copy
       ${post('auth/user/changepw', { name: 'root', password: 'secret' })}
-      ETCDCTL_USER=root:secret raftdeck clusters secure dev --yes
-      differs from 3 in code: 0.3.0 rejected any login in the environment`,
+      ETCDCTL_USER=root:secret raftdeck clusters secure dev --yes`,
   },
-  'clusters-3': {
-    since: 3,
+  recovery: {
     steps: `
       raftdeck clusters create dev --base-port $PORT0
       observe $URL0
@@ -110,7 +83,6 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck nodes kill dev n2
       raftdeck nodes kill dev n3
       raftdeck clusters recover dev --node n1 --yes ${COMMON}
-      differs from 3 in stdout.0.nodeCount stdout.0.nodes: 0.3.0 still listed the members that it had removed
       raftdeck keys get /a
       ${post('auth/user/add', { name: 'ann', password: 'secret' })}
       ${post('auth/user/grant', { user: 'ann', role: 'root' })}
@@ -118,8 +90,7 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck clusters list --all --json
       raftdeck clusters snapshot dev dev.db --user ann --password secret --cacert ${TLS}/ca.pem --cert ${TLS}/program.pem --key ${TLS}/program.pem --insecure-skip-tls-verify --json`,
   },
-  'clusters-4': {
-    since: 4,
+  'cluster-flag': {
     steps: `
       raftdeck clusters create dev --nodes 1 --base-port $PORT0 --write-out json
       raftdeck clusters list --write-out json
@@ -129,7 +100,6 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck fault heal ${BY_FLAG}
       ${each(['status', 'secure --yes', 'unsecure --yes', 'stop', 'start'], (command) => `raftdeck clusters ${command} ${BY_FLAG}`)}
       raftdeck nodes pause n1 ${BY_FLAG}
-      ${ALL_PAUSED}
       ${each(['resume', 'restart', 'stop', 'start', 'kill'], (command) => `raftdeck nodes ${command} n1 ${BY_FLAG}`)}
       raftdeck clusters remove --yes ${BY_FLAG}
       raftdeck clusters create dev --base-port $PORT4
@@ -138,11 +108,9 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck clusters recover --node n1 --yes ${BY_FLAG}
       raftdeck up --nodes 1 --base-port $PORT2 --data-dir .up --write-out json &
       stop
-      raftdeck completion bash
-      raftdeck __complete keys ge`,
+      raftdeck completion bash`,
   },
-  'clusters-5': {
-    since: 5,
+  'client-host': {
     files: { 'etcd.log': `${JSON.stringify(PORT_IN_USE)}\n` },
     steps: `
       raftdeck clusters create dev --nodes 1 --base-port $PORT0 ${CLIENT_HOST} --json
@@ -160,8 +128,7 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck run --port $PORT6 ${CLIENT_HOST} -- '$NODE' -p process.env.ETCD_ADVERTISED_ENDPOINTS
       raftdeck __complete --bash -- 'raftdeck keys ge' ge`,
   },
-  'members-5': {
-    since: 5,
+  members: {
     steps: `
       raftdeck clusters create dev --nodes 1 --base-port $PORT0
       raftdeck members add --cluster dev
@@ -169,24 +136,21 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck members move-leader n2 --cluster dev --json
       raftdeck members remove n1 --cluster dev --yes --force --json`,
   },
-  'member-dir-5': {
-    since: 5,
+  'member-dir': {
     needs: 'etcd',
     steps: `
       raftdeck up --engine '$ETCD' --nodes 1 --base-port $PORT0 --data-dir .up &
       stop
       raftdeck doctor --member-dir .up/nodes/n1/data --json`,
   },
-  'clusters-6': {
-    since: 6,
+  'peer-urls': {
     files: { 'etcd.log': `${JSON.stringify(PORT_IN_USE)}\n` },
     steps: `
       raftdeck doctor --log etcd.log --deployment systemd --json
       raftdeck clusters create dev --nodes 1 --base-port $PORT0
       raftdeck members update n1 --peer-urls $URL6 --cluster dev --json`,
   },
-  'clusters-7': {
-    since: 7,
+  upgrade: {
     steps: `
       raftdeck clusters create dev --nodes 1 --base-port $PORT0
       raftdeck keys put /a 1
@@ -197,8 +161,7 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck members add --cluster dev
       raftdeck members remove n2 --cluster dev --yes --prepared --json`,
   },
-  'app-5': {
-    since: 5,
+  'app-flags': {
     needs: 'headless',
     steps: `${DEV}
       raftdeck clusters snapshot dev dev.db
@@ -206,7 +169,6 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck open dev.db --no-sandbox --data-dir .other`,
   },
   up: {
-    since: 1,
     isInGate: true,
     steps: `
       raftdeck up --nodes 1 --base-port $PORT0 --data-dir .up --json --timing paper --quota-backend-bytes 67108864 --auto-compaction-mode revision --auto-compaction-retention 100 --strict-capability &
@@ -220,7 +182,6 @@ export const CLUSTERS: Record<string, Script> = {
       stop`,
   },
   'up-etcd': {
-    since: 1,
     needs: 'etcd',
     steps: `
       raftdeck up --engine '$ETCD' --nodes 1 --base-port $PORT0 --json &
@@ -228,8 +189,7 @@ export const CLUSTERS: Record<string, Script> = {
       put /a 1
       stop`,
   },
-  'up-2': {
-    since: 2,
+  'up-tls-and-v2': {
     steps: `
       raftdeck up --nodes 1 --base-port $PORT0 --data-dir .up --tls --json &
       stop
@@ -238,7 +198,6 @@ export const CLUSTERS: Record<string, Script> = {
       stop`,
   },
   app: {
-    since: 1,
     needs: 'headless',
     steps: `
       raftdeck serve --port $PORT0 --no-open --data-dir .data &
@@ -248,7 +207,6 @@ export const CLUSTERS: Record<string, Script> = {
       stop`,
   },
   open: {
-    since: 3,
     needs: 'headless',
     steps: `${DEV}
       raftdeck clusters snapshot dev dev.db

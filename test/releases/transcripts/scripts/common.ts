@@ -22,6 +22,3 @@ export function node(clientUrls = '$URL0', peerUrl = '$URL1', dataDir = '.node')
 export function post(route: string, body: object = {}): string {
   return `http POST $URL0/v3/${route} '${JSON.stringify(body)}'`;
 }
-
-export const NEWER_ETCD =
-  'nodes report the etcd version that they implement, which is 3.7 since 0.3.0';

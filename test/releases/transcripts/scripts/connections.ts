@@ -14,7 +14,6 @@ const DISCOVERY = '--discovery-srv etcd..invalid --no-test';
 
 export const CONNECTIONS: Record<string, Script> = {
   connections: {
-    since: 4,
     files: { password: 'secret\n', kubeconfig: '{}' },
     steps: `
       ${node()} &

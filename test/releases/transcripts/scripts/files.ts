@@ -25,8 +25,8 @@ const FORMATS = {
   properties: '! shop\napp.list = a,\\\n  b\n',
 };
 
-/** Files that 0.2.0 read correctly and 0.3.0 rejected. */
-const RESTORED = {
+/** Files that resemble another format or an error response. */
+const DOUBTFUL = {
   'text-and-binary': '{"key":"/a","value":"1"}\n{"key":"/b","valueBase64":"AP8="}\n',
   'empty-values': dump(),
   'empty-lines': '/a\n\n/b\n\n',
@@ -40,11 +40,9 @@ const RESTORED = {
   tags: json({ name: 'x', tags: [{ key: 'env', value: 'prod' }] }),
   welcome: json({ code: 200, message: 'Welcome' }),
 };
-const REJECTED = '0.3.0 rejected this input, which 0.2.0 accepted';
 
 export const FILES: Record<string, Script> = {
   formats: {
-    since: 2,
     files: { ...FORMATS, changed: '/a,x\n/b,y\n', broken: 'A=1\nexport B\n', unclear: 'a="b c"\n' },
     steps: `${DEV}
       ${each(Object.keys(FORMATS), (name) => `raftdeck keys import ${name} --to /${name}: --json`)}
@@ -55,49 +53,35 @@ export const FILES: Record<string, Script> = {
       raftdeck keys export --all --rev 3
       raftdeck keys export -o out.csv
       raftdeck keys export /a /b -o out.json
-      differs from 2 in files: a .json file is one array since 0.3.0; --format jsonl gives the old result
       raftdeck keys export /a /b -o lines.json --format jsonl
       raftdeck keys export /a /b -o out.gz
-      differs from 2 in files: 0.2.0 wrote uncompressed text to a .gz file; a redirection still does
       raftdeck keys import changed --dry-run --json
       raftdeck keys import changed --json
       raftdeck keys import changed --overwrite --except /a --json
       raftdeck keys import out.csv --overwrite --json
       raftdeck keys import broken
-      raftdeck keys import broken --skip-faults --json
+      raftdeck keys import broken --skip-errors --json
       raftdeck keys import unclear
       raftdeck keys import unclear --format properties --json
       raftdeck keys import missing`,
   },
   'doubtful-input': {
-    since: 2,
-    files: { ...RESTORED, empty: '', binary: json([{ key: 'bin', flags: 1, value: 'AP8=' }]) },
+    files: { ...DOUBTFUL, empty: '', binary: json([{ key: 'bin', flags: 1, value: 'AP8=' }]) },
     steps: `${DEV}
-      ${each(
-        Object.keys(RESTORED),
-        (name) => `raftdeck keys import ${name} --to /${name}:
-          differs from 3 in code keys: ${REJECTED}`,
-      )}
+      ${each(Object.keys(DOUBTFUL), (name) => `raftdeck keys import ${name} --to /${name}:`)}
       raftdeck keys import binary
-      differs from 3 in keys: 0.3.0 stored the base64 text of a binary Consul value with flags
       ${each(
         ['jsonl', 'yaml', 'csv', 'env'],
         (format) => `raftdeck keys export --prefix /none/ -o none.${format}
-          raftdeck keys import none.${format}
-          differs from 3 in code: ${REJECTED}`,
+          raftdeck keys import none.${format}`,
       )}
       raftdeck keys put /new < empty
-      differs from 3 in code keys: ${REJECTED}
       raftdeck keys put /new < empty
-      differs from 3 in code: ${REJECTED}
       put /full value
       raftdeck keys put /full < empty
-      differs from 2 in code keys: a failed pipe must not erase a value; an empty argument does
       put /a value
       raftdeck keys import empty-values --overwrite
-      differs from 2 in code keys: a --keys-only dump must not erase values; JSON Lines with empty values do
       put code 1
-      raftdeck keys import welcome --overwrite
-      differs from 2 in code keys: a possible error response must not overwrite values; --format json does`,
+      raftdeck keys import welcome --overwrite`,
   },
 };

@@ -17,7 +17,6 @@ execFileSync('tar', ['-czf', '.both.tar.gz', 'old.db', 'new.db']);
 
 export const KEYS: Record<string, Script> = {
   keys: {
-    since: 2,
     isInGate: true,
     files: { value: 'two\nlines\n' },
     steps: `${DEV}${FILL}
@@ -60,15 +59,13 @@ export const KEYS: Record<string, Script> = {
       raftdeck keys restore /app/a --dry-run --json
       raftdeck keys restore /app/a --json --cluster dev
       raftdeck keys restore /app/a --rev 2 --json
-      raftdeck keys go-on b1 --cluster dev
+      raftdeck keys resume b1 --cluster dev
       raftdeck keys cancel --json --cluster dev
-      raftdeck keys put-away b1 --json --cluster dev
+      raftdeck keys forget b1 --json --cluster dev
       raftdeck keys operations --json --cluster dev
-      raftdeck keys copy --from '' --to /x
-      differs from 3 in code keys: 0.3.0 rejected an empty --from, which 0.2.0 accepted`,
+      raftdeck keys copy --from '' --to /x`,
   },
-  'keys-3': {
-    since: 3,
+  'folders-and-copies': {
     files: {
       'leased.jsonl': '{"key":"/l","value":"1","lease":"7"}\nbroken\n{"key":"/m","value":"ä"}\n',
     },
@@ -93,8 +90,7 @@ export const KEYS: Record<string, Script> = {
       raftdeck backup --cluster dev --to backups --json
       raftdeck backup --cluster dev --to backups --keep 1 --timeout 600 --json`,
   },
-  'keys-4': {
-    since: 4,
+  'watches-and-backups': {
     steps: `${DEV}${FILL}
       raftdeck keys get /app/ --prefix --json
       ${each(['list /app/', 'usage /app/', 'search tea /app/ --values --summary', 'diff /app/ --to /none/'], (command) => `raftdeck keys ${command} --prefix --json`)}
@@ -123,8 +119,7 @@ export const KEYS: Record<string, Script> = {
       raftdeck storage reclaim --keep-revisions 1 --yes --force --json --cluster dev
       raftdeck keys get /app/a --rev 2`,
   },
-  'snapshots-4': {
-    since: 4,
+  archives: {
     needs: 'headless',
     files: { 'archive.mjs': ARCHIVE },
     steps: `${DEV}${FILL}
@@ -153,7 +148,6 @@ export const KEYS: Record<string, Script> = {
       raftdeck open .both.tar.gz --entry old.db --data-dir .other`,
   },
   snapshots: {
-    since: 3,
     steps: `${DEV}${FILL}
       raftdeck clusters snapshot dev dev.db
       ${each(

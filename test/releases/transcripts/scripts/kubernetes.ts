@@ -32,8 +32,7 @@ const files = {
 };
 
 export const KUBERNETES: Record<string, Script> = {
-  'kubernetes-4': {
-    since: 4,
+  'kubernetes-changes': {
     files,
     steps: `${DEV}
       ${each(['default', 'kube-system', 'shop'], (name) => `put /registry/namespaces/${name} ${object('Namespace', name)}`)}
@@ -48,7 +47,6 @@ export const KUBERNETES: Record<string, Script> = {
       stop`,
   },
   kubernetes: {
-    since: 3,
     files,
     steps: `${DEV}
       ${each(['default', 'kube-system', 'shop'], (name) => `put /registry/namespaces/${name} ${object('Namespace', name)}`)}
@@ -66,7 +64,6 @@ export const KUBERNETES: Record<string, Script> = {
       raftdeck keys manifests --namespace shop ${KEYS}
       raftdeck keys manifests -n shop --kind ConfigMap --name web --store /registry --rev 6
       raftdeck clusters snapshot dev dev.db
-      raftdeck keys manifests --prefix /registry/configmaps/ --no-secrets --generated --snapshot dev.db
-      differs from 3 in stdout: 0.3.0 added the snapshot's Namespace, which changes an object outside the selection; --definitions adds it`,
+      raftdeck keys manifests --prefix /registry/configmaps/ --no-secrets --generated --snapshot dev.db`,
   },
 };

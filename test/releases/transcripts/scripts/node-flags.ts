@@ -1,6 +1,6 @@
 /** The flags of a node. For those that only tune it, a transcript shows that it starts and serves. */
 import { each, type Script } from '../script.ts';
-import { DEV, NEWER_ETCD, node, post, SECURE_URL, SERVER_TLS } from './common.ts';
+import { DEV, node, post, SECURE_URL, SERVER_TLS } from './common.ts';
 
 const FIRST_FLAGS = [
   '--initial-cluster-state new --initial-cluster-token shop --heartbeat-interval 50 --election-timeout 500',
@@ -31,7 +31,6 @@ function healthAs(name: string): string {
 
 export const NODE_FLAGS: Record<string, Script> = {
   node: {
-    since: 1,
     steps: `${DEV}
       put /a 1
       observe
@@ -42,13 +41,11 @@ export const NODE_FLAGS: Record<string, Script> = {
       ${each(['health', 'health?serializable=true', 'livez', 'readyz', 'missing'], (path) => `http GET $URL0/${path}`)}
       http GET $URL0/metrics
       http GET $URL0/version
-      differs from 1 2 in stdout.0.etcdserver stdout.0.etcdcluster: ${NEWER_ETCD}
       stop
       ${node()} --no-such-flag
       ETCD_SNAPSHOT_COUNT=many ${node()}`,
   },
   'node-tls': {
-    since: 2,
     steps: `
       ${node(BOTH, SECURE_PEER)} ${TLS_FLAGS} --peer-cert-allowed-hostname localhost &
       stop
@@ -60,8 +57,7 @@ export const NODE_FLAGS: Record<string, Script> = {
       ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true raftdeck keys put /a 1 --endpoints ${SECURE_URL} --json
       stop`,
   },
-  'node-3': {
-    since: 3,
+  'node-forced': {
     steps: `
       ${node(BOTH)} ${SERVER_TLS} --client-cert-allowed-cn client &
       ${each(['client', 'server'], healthAs)}
@@ -72,16 +68,14 @@ export const NODE_FLAGS: Record<string, Script> = {
       observe $URL0
       stop`,
   },
-  'node-4': {
-    since: 4,
+  'node-keepalive': {
     steps: `
       ${node()} ${KEEPALIVE_FLAGS} --unsafe-no-fsync --experimental-control-dir '$DIR/.control' --experimental-lease-pause-file .paused &
       observe $URL0
       put /a 1
       stop`,
   },
-  'node-5': {
-    since: 5,
+  'node-private-rpcs': {
     steps: `
       ${node()} --experimental-private-rpcs &
       observe $URL0
@@ -89,7 +83,6 @@ export const NODE_FLAGS: Record<string, Script> = {
       stop`,
   },
   database: {
-    since: 2,
     needs: 'postgres',
     steps: `
       ${ON_DATABASE} &
@@ -100,8 +93,7 @@ export const NODE_FLAGS: Record<string, Script> = {
       observe $URL2
       stop`,
   },
-  'database-3': {
-    since: 3,
+  'database-sharded': {
     needs: 'shards',
     steps: `
       ${ON_DATABASE} --shard-database &

@@ -15,8 +15,7 @@ execFileSync('tar', ['-czf', '.dev.tar.gz', 'dev.db']);
 `;
 
 export const SETUP: Record<string, Script> = {
-  'setup-9': {
-    since: 9,
+  setup: {
     files: { seed: 'name=ä\n', 'pack.mjs': PACK },
     steps: `
       raftdeck clusters create dev --nodes 1 --port $PORT0 ${STORAGE} ${FLAG} ${SEED} ${FIXED} --engine bundled --json
@@ -42,8 +41,7 @@ export const SETUP: Record<string, Script> = {
       raftdeck clusters restore dev.db copy --nodes 1 --port $PORT4 ${STORAGE} ${FLAG} ${FIXED} --engine bundled --json
       observe $URL4`,
   },
-  'setup-10': {
-    since: 10,
+  'raise-revision': {
     files: { seed: 'name=ä\n' },
     steps: `
       raftdeck clusters create dev --nodes 1 --port $PORT0 --seed seed --seed-format properties --json
@@ -54,8 +52,7 @@ export const SETUP: Record<string, Script> = {
       raftdeck keys get name --json
       raftdeck keys get /a`,
   },
-  'temporary-9': {
-    since: 9,
+  temporary: {
     files: { seed: 'name=ä\n' },
     steps: `
       raftdeck up --nodes 1 --port $PORT0 ${FLAG} ${SEED} --throw-away &
@@ -67,8 +64,7 @@ export const SETUP: Record<string, Script> = {
       raftdeck clusters create dev --nodes 1 --base-port $PORT2
       raftdeck fault heal dev --user root --password secret --json`,
   },
-  'database-9': {
-    since: 9,
+  'database-reset': {
     needs: 'postgres',
     steps: `
       raftdeck clusters create dev --nodes 1 --port $PORT0 --database-url $DATABASE

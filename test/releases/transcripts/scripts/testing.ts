@@ -44,7 +44,6 @@ print('invalid', await startCluster({ nodes: 0 }).catch(({ code }) => code));
 
 export const TESTING: Record<string, Script> = {
   testing: {
-    since: 3,
     files: { 'suite.mjs': SUITE, seed: 'name="a b"\n' },
     steps: `
       node suite.mjs
@@ -61,8 +60,7 @@ export const TESTING: Record<string, Script> = {
       raftdeck keys put /lost 1
       raftdeck fault heal dev --json`,
   },
-  'testing-4': {
-    since: 4,
+  'run-flags': {
     files: { seed: 'name=ä\n' },
     steps: `
       raftdeck run --seed seed --seed-format properties --seed-encoding windows-1252 --data-dir .data -- '$NODE' '$RAFTDECK' keys export

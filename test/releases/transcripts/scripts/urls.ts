@@ -1,6 +1,6 @@
 /** Every route of the JSON gateway, and the v2 API. */
 import { each, type Script } from '../script.ts';
-import { NEWER_ETCD, node, post } from './common.ts';
+import { node, post } from './common.ts';
 
 const FLAGS = [
   '--enable-grpc-gateway --enable-v2 --cors http://localhost --host-whitelist 127.0.0.1 --max-concurrent-streams 100',
@@ -12,7 +12,6 @@ const leader = { name, key: btoa('job/5a'), rev: '$REV', lease: 90 };
 
 export const URLS: Record<string, Script> = {
   urls: {
-    since: 2,
     isInGate: true,
     steps: `
       ${node()} ${FLAGS} &
@@ -45,9 +44,7 @@ export const URLS: Record<string, Script> = {
       ${each(['alarm', 'defragment', 'hash'], (route) => post(`maintenance/${route}`))}
       ${post('maintenance/snapshot')}
       ${post('maintenance/downgrade', { action: 'CANCEL' })}
-      differs from 2 in stdout.0.version: ${NEWER_ETCD}
       ${post('maintenance/status')}
-      differs from 2 in stdout.0.version stdout.0.storageVersion: ${NEWER_ETCD}
       let ID 0.leader
       ${post('maintenance/transfer-leadership', { targetID: '$ID' })}
       ${post('cluster/member/list')}

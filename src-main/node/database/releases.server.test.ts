@@ -1,4 +1,4 @@
-/** Opens the database that each release has written; see test/releases/database-make.mjs. */
+/** Opens the database that each release has written; see test/releases/database-make.ts. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,14 +1,14 @@
-// Records a release for the tests in this folder: node test/releases/make.mjs <built checkout> <release name>
+// Records a release for the tests in this folder: node test/releases/make.ts <built checkout> <release name>
 // It writes test/releases/<name>/ with data.tar.gz (sample user data) and answers.json (the content of that data).
 // It uses today's contract, so record a release before the contract changes again.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { runnerImport } from 'vite';
+import { type InlineConfig, runnerImport } from 'vite';
 
 const [checkout, name] = process.argv.slice(2);
-if (name === undefined) {
-  console.error('usage: node test/releases/make.mjs <built checkout of a release> <name>');
+if (checkout === undefined || name === undefined) {
+  console.error('usage: node test/releases/make.ts <built checkout of a release> <name>');
   process.exit(2);
 }
 const release = resolve(checkout);
@@ -17,26 +17,28 @@ const here = import.meta.dirname;
 process.env.RAFTDECK_BASE_PORT = '9730';
 
 /** Loads a file of this folder against the sources of the release. */
-async function load(file) {
+async function load<Module>(file: string): Promise<Module> {
   const sources = {
     find: /^(?:\.\.\/)+src-main\/|^#(?!test\/)/,
     replacement: `${release}/src-main/`,
   };
-  const config = {
+  const config: InlineConfig = {
     root: here,
     configFile: false,
     logLevel: 'error',
     resolve: { alias: [sources] },
   };
-  return (await runnerImport(join(here, file), config)).module;
+  return (await runnerImport<Module>(join(here, file), config)).module;
 }
 
-const { pack, unpack, withoutPaths } = await load('data-folder.ts');
-const { writeData } = await load('write-data.ts');
-const { recordResponses } = await load('responses.ts');
+const { pack, unpack, withoutPaths } =
+  await load<typeof import('./data-folder.ts')>('data-folder.ts');
+const { writeData } = await load<typeof import('./write-data.ts')>('write-data.ts');
+const { recordResponses } = await load<typeof import('./responses.ts')>('responses.ts');
 const folder = join(here, name);
 const temporary = mkdtempSync(join(tmpdir(), 'raftdeck-release-'));
-const [written, opened] = ['written', 'opened'].map((part) => join(temporary, part));
+const written = join(temporary, 'written');
+const opened = join(temporary, 'opened');
 for (const dir of [folder, written, opened]) mkdirSync(dir, { recursive: true });
 
 await writeData(release, written);

@@ -1,4 +1,4 @@
-// Records what a release writes into PostgreSQL: node test/releases/database-make.mjs <built checkout> <release name> [sharded]
+// Records what a release writes into PostgreSQL: node test/releases/database-make.ts <built checkout> <release name> [sharded]
 // It writes database.sql (a dump) and database.json (etcdctl commands, each with the release's response) to
 // test/releases/<name>/. src-main/node/database/releases.server.test.ts replays both on the current node.
 // With "sharded", the tables are spread over postgres_fdw, and the files are named database-sharded.
@@ -8,21 +8,23 @@ import { join, resolve } from 'node:path';
 import { runnerImport } from 'vite';
 
 const [checkout, name, layout] = process.argv.slice(2);
-if (name === undefined) {
+if (checkout === undefined || name === undefined) {
   console.error(
-    'usage: node test/releases/database-make.mjs <built checkout of a release> <name> [sharded]',
+    'usage: node test/releases/database-make.ts <built checkout of a release> <name> [sharded]',
   );
   process.exit(2);
 }
 const here = import.meta.dirname;
-const load = async (file) =>
-  (await runnerImport(resolve(here, file), { configFile: false })).module;
-const { TestPostgres } = await load('../support/postgres.ts');
-const { TestCluster } = await load('../support/cluster.ts');
-const { spreadOverForeignTables } = await load(
+const load = async <Module>(file: string) =>
+  (await runnerImport<Module>(resolve(here, file), { configFile: false })).module;
+const { TestPostgres } =
+  await load<typeof import('../support/postgres.ts')>('../support/postgres.ts');
+const { TestCluster } = await load<typeof import('../support/cluster.ts')>('../support/cluster.ts');
+const { spreadOverForeignTables } = await load<typeof import('../support/database-engines.ts')>(
   resolve(checkout, 'test/support/database-engines.ts'),
 );
-const { responseTo } = await load('database-responses.ts');
+const { responseTo } =
+  await load<typeof import('./database-responses.ts')>('database-responses.ts');
 
 const isSharded = layout === 'sharded';
 const stem = join(here, name, isSharded ? 'database-sharded' : 'database');
@@ -37,7 +39,7 @@ const flags = ['--bcrypt-cost', '4'];
 const cluster = await TestCluster.prepare({ engine: 'database', postgres, main, flags });
 const { endpoints } = cluster;
 
-function run(command, input = '') {
+function run(command: string, input: string | Buffer = ''): string {
   const args = [`--endpoints=${endpoints}`, '-w', 'json', ...command.split(' ')];
   return execFileSync('etcdctl', args, { input, encoding: 'utf8' });
 }
@@ -55,7 +57,8 @@ try {
   const compacted = JSON.parse(run('put /compacted/here x')).header.revision;
   run(`compact --physical ${compacted}`);
 
-  const grant = () => BigInt(/"ID":(\d+)/.exec(run(`lease grant ${LONG_TTL}`))[1]).toString(16);
+  const grant = () =>
+    BigInt(/"ID":(\d+)/.exec(run(`lease grant ${LONG_TTL}`))?.[1] ?? Number.NaN).toString(16);
   const [lease] = [grant(), grant()];
   run(`put --lease ${lease} /sessions/a leased`);
   run(`put --lease ${lease} /sessions/b leased`);

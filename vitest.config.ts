@@ -80,7 +80,6 @@ export default defineConfig({
         test: {
           ...inProcess,
           name: 'unit',
-          // A project with its own `exclude` would ignore --exclude, which the gate uses.
           include: [
             'src-main/**/!(*.server).test.ts',
             'src-renderer/**/!(*.server|*.dom).test.ts',
@@ -112,6 +111,7 @@ export default defineConfig({
         test: {
           ...onServers,
           name: 'integration',
+          // A project with its own `exclude` would ignore --exclude, which the gate uses.
           include: [
             'test/{compat,robustness,app,packages,claims,incidents}/**/*.test.ts',
             'test/costs/{growth,permissions,transfers}.test.ts',

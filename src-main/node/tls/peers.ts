@@ -1,9 +1,10 @@
-import { isIP, type Server } from 'node:net';
+import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connect, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import { CodedError } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
 import { sharedSourcePort } from '#base/source-port.ts';
+import { connectTls } from '#base/tls-client.ts';
 import { isFor, refusalOf } from './admission.ts';
 import { CredentialFiles } from './credentials.ts';
 import { certifiedName, type PeerTlsOptions } from './options.ts';
@@ -50,11 +51,10 @@ export class SecurePeers {
     const { port, path } = address;
     const host = certifiedName(address);
     const { context, revoked } = this.#connecting.current();
-    const socket: TLSSocket = connect({
+    const socket: TLSSocket = connectTls(host, {
       ...context,
-      ...(path === undefined ? { host, port, ...sharedSourcePort(host) } : { path }),
+      ...(path === undefined ? { port, ...sharedSourcePort(host) } : { path }),
       ...(carrier && { socket: carrier }),
-      ...(isIP(host) === 0 && { servername: host }),
       // Self-signed peer certificates cannot be verified.
       rejectUnauthorized: this.#options.selfSigned === undefined,
       checkServerIdentity: () => {

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { Agent } from 'node:http';
-import { connect, isIP } from 'node:net';
+import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connect as connectTls } from 'node:tls';
+import { connectTls } from '#base/tls-client.ts';
 import { isLoopback } from '../endpoint.ts';
 import { clientTlsContext } from '../tls/tls-context.ts';
 import { tunnelThrough } from '../tunnels/fallback-tunnel.ts';
@@ -27,18 +27,17 @@ export async function apiAgent(
   const port = Number(server.port || (isSecure ? HTTPS_PORT : HTTP_PORT));
   const proxy = proxyTo(server, port, cluster['proxy-url']);
   const { 'certificate-authority-data': data, 'certificate-authority': path } = cluster;
+  const serverName = cluster['tls-server-name'] || host;
   const tls = {
-    host,
     secureContext: isSecure
       ? clientTlsContext({ ca: await material(data, path), cert, key })
       : undefined,
-    servername: cluster['tls-server-name'] || (isIP(host) === 0 ? host : ''),
     rejectUnauthorized: !cluster['insecure-skip-tls-verify'],
   };
   const dial = async (): Promise<Duplex> => {
     const direct = () => ready(connect({ host, port, noDelay: true }), 'connect');
     const socket = await (proxy?.open(host, port) ?? direct());
-    return isSecure ? ready(connectTls({ ...tls, socket }), 'secureConnect') : socket;
+    return isSecure ? ready(connectTls(serverName, { ...tls, socket }), 'secureConnect') : socket;
   };
   return Object.assign(new Agent({ keepAlive: true }), {
     createConnection(_: unknown, done: (error: unknown, socket?: Duplex) => void): void {

@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connect } from 'node:tls';
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { connectTls } from '#base/tls-client.ts';
 import { untilAborted } from '#base/until-aborted.ts';
 import { driverMessage } from '#messages/store-drivers.ts';
 import { failure } from '../failure.ts';
@@ -109,10 +109,8 @@ export class StoreLink {
   }
 
   async #secure(socket: Duplex): Promise<Duplex> {
-    const { servername: host = this.#server.host, ...options } = this.#options.tls ?? {};
-    // The certificate is checked against `host`. SNI cannot carry an IP address.
-    const servername = isIP(host) === 0 ? { servername: host } : {};
-    const secure = connect({ ...servername, ...options, socket, host });
+    const { servername = this.#server.host, ...options } = this.#options.tls ?? {};
+    const secure = connectTls(servername, { ...options, socket });
     secure.on('error', () => {});
     await once(secure, 'secureConnect').catch((error: Error) => {
       throw error instanceof CodedError ? error : this.#tlsFailed(error);

@@ -1,6 +1,7 @@
 /** Small local proxies, for members that are reachable only through them. */
 import { once } from 'node:events';
-import { createServer as createHttp } from 'node:http';
+import { createServer as createHttp, type RequestListener } from 'node:http';
+import { createServer as createHttps } from 'node:https';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
 /** Maps each host:port that a proxy knows to a local port. */
@@ -13,13 +14,15 @@ export interface TestProxy {
   close(): void;
 }
 
-/** An HTTP CONNECT proxy with an optional password. A function returns the password that is valid now. */
+/** An HTTP CONNECT proxy with an optional password. A function returns the password that is valid now. With `tls` it serves HTTPS. */
 export async function httpProxy(
   members: Members,
   password?: string | (() => string),
+  tls?: { cert: Buffer; key: Buffer },
 ): Promise<TestProxy> {
   const asked: string[] = [];
-  const server = createHttp((_, response) => response.writeHead(400).end());
+  const reject: RequestListener = (_, response) => response.writeHead(400).end();
+  const server = tls === undefined ? createHttp(reject) : createHttps(tls, reject);
   server.on('connect', (request, socket: Socket) => {
     socket.on('error', () => {});
     const where = request.url ?? '';
@@ -35,7 +38,7 @@ export async function httpProxy(
     if (port === undefined) socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
     else join(socket, port, 'HTTP/1.1 200 OK\r\n\r\n');
   });
-  return started(server, 'http', asked);
+  return started(server, tls === undefined ? 'http' : 'https', asked);
 }
 
 const SOCKS_CONNECTED = Buffer.from([5, 0, 0, 1, 0, 0, 0, 0, 0, 0]);

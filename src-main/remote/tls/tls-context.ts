@@ -1,16 +1,8 @@
 /** Builds every client TLS context, so that etcd, the Kubernetes API server and proxies are trusted by the same rules. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import tls, { type SecureContext, type SecureContextOptions } from 'node:tls';
 import { pemBlocks } from './pem.ts';
 
-/** The CA bundles of Debian, Fedora, openSUSE and macOS or Alpine. */
-const BUNDLES = [
-  '/etc/ssl/certs/ca-certificates.crt',
-  '/etc/pki/tls/certs/ca-bundle.crt',
-  '/etc/ssl/ca-bundle.pem',
-  '/etc/ssl/cert.pem',
-];
 /** The algorithms that Go servers sign with. The defaults of Electron's BoringSSL lack Ed25519 and P-521. */
 const SIGNATURE_ALGORITHMS = [
   ...['ecdsa_secp256r1_sha256', 'ecdsa_secp384r1_sha384', 'ecdsa_secp521r1_sha512', 'ed25519'],
@@ -35,29 +27,17 @@ export function clientTlsContext(
   return secure;
 }
 
-/** Returns the CAs that Node lacks. They include NODE_EXTRA_CA_CERTS, which the packaged app restores only after its start. */
+/**
+ * Returns the CAs that Node lacks. Node reads SSL_CERT_FILE only on Linux, and NODE_EXTRA_CA_CERTS only at its start, after
+ * which the packaged app restores that variable.
+ */
 function systemAuthorities(env: NodeJS.ProcessEnv): string[] {
-  const files = [
-    env.SSL_CERT_FILE || BUNDLES.find((path) => existsSync(path)),
-    env.NODE_EXTRA_CA_CERTS,
-    ...(env.SSL_CERT_DIR ?? '').split(delimiter).flatMap(filesIn),
-  ];
-  // Node 22.15 and later also read the keychain of macOS and the certificate store of Windows.
-  const { getCACertificates } = tls as { getCACertificates?: (store: 'system') => string[] };
-  const all = [...(getCACertificates?.('system') ?? []), ...files.flatMap(certificatesIn)];
+  const files = [env.SSL_CERT_FILE, env.NODE_EXTRA_CA_CERTS];
+  const all = [...tls.getCACertificates('system'), ...files.flatMap(certificatesIn)];
   const unwrapped = (pem: string) => pem.replace(/\s+/g, '');
   const missing = new Map(all.map((pem) => [unwrapped(pem), pem]));
   for (const pem of tls.rootCertificates) missing.delete(unwrapped(pem));
   return [...missing.values()];
-}
-
-function filesIn(dir: string): string[] {
-  try {
-    return readdirSync(dir).map((name) => join(dir, name));
-  } catch {
-    // Other programs also skip a trust store that is missing or unreadable.
-    return [];
-  }
 }
 
 function certificatesIn(path: string | undefined): string[] {
@@ -65,6 +45,7 @@ function certificatesIn(path: string | undefined): string[] {
     const blocks = path ? pemBlocks(readFileSync(path)) : [];
     return blocks.filter(({ label }) => label === 'CERTIFICATE').map(({ text }) => text);
   } catch {
+    // Other programs also skip a file that is missing or unreadable.
     return [];
   }
 }

@@ -1,21 +1,22 @@
-import { isIP, type Socket } from 'node:net';
-import { type ConnectionOptions, connect } from 'node:tls';
+import type { Socket } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
+import { connectTls } from '#base/tls-client.ts';
 import type { TlsMaterial } from './tls-material.ts';
 
 /**
  * TLS credentials that support IP addresses. grpc-js's own credentials send the address as the SNI name, which TLS
- * forbids and Node warns about.
+ * forbids and Node rejects.
  */
 export class TlsCredentials extends ChannelCredentials {
+  readonly #host: string;
   readonly #options: ConnectionOptions;
 
   /** `host` is the name or address that the server's certificate must be valid for. */
   constructor({ context, skipVerify }: TlsMaterial, host: string) {
     super();
+    this.#host = host;
     this.#options = {
-      host,
-      servername: isIP(host) === 0 ? host : '',
       secureContext: context,
       rejectUnauthorized: !skipVerify,
       ALPNProtocols: ['h2'],
@@ -50,7 +51,8 @@ export class TlsCredentials extends ChannelCredentials {
         socket.destroy();
         reject(error);
       };
-      const secured = connect({ ...this.#options, socket }, () => resolve(secured));
+      const secured = connectTls(this.#host, { ...this.#options, socket });
+      secured.once('secureConnect', () => resolve(secured));
       secured.on('error', fail);
       secured.once('close', () => fail(new Error('the connection was closed')));
     });

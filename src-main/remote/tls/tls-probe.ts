@@ -1,15 +1,10 @@
 /** Diagnoses TLS problems with a separate handshake, because gRPC rarely reports why a connection failed. */
 
-import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
-import {
-  connect,
-  type DetailedPeerCertificate,
-  type PeerCertificate,
-  type TLSSocket,
-} from 'node:tls';
+import type { DetailedPeerCertificate, PeerCertificate, TLSSocket } from 'node:tls';
 import { type Clock, systemClock } from '#base/clock.ts';
 import { errorMessage } from '#base/errors.ts';
+import { connectTls } from '#base/tls-client.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import { clientTlsContext } from './tls-context.ts';
 import type { TlsMaterial } from './tls-material.ts';
@@ -58,7 +53,6 @@ export function probeTls(
     chain: [],
     client: null,
   };
-  const serverName = material?.serverName ?? (isIP(host) === 0 ? host : null);
   return new Promise((resolve) => {
     const end = (code: string | null, message: string) => {
       if (message !== '') result.broken ??= { code, message };
@@ -71,13 +65,11 @@ export function probeTls(
     );
     let open: TLSSocket;
     try {
-      open = connect({
+      open = connectTls(material?.serverName ?? host, {
         socket,
-        host,
         rejectUnauthorized: false,
         ALPNProtocols: ['h2'],
         secureContext: material?.context ?? clientTlsContext({ ca: [] }),
-        ...(serverName === null ? {} : { servername: serverName }),
       });
     } catch (error) {
       end(null, errorMessage(error));

@@ -12,6 +12,7 @@ import { remoteMessage } from '#messages/remote.ts';
 import { tunnelMessage } from '#messages/tunnels.ts';
 import { LoginGate } from '../connect/login-gate.ts';
 import { LoginRejected, SLOW_STEP_TIMEOUT_MS } from '../retry-policy.ts';
+import { TlsAgent } from '../tls/tls-agent.ts';
 import { clientTlsContext } from '../tls/tls-context.ts';
 import type { Tunnel } from './tunnel.ts';
 
@@ -46,6 +47,11 @@ export class ProxyTunnel implements Tunnel {
     // Each connection is closed by its caller.
   }
 
+  /** The proxy's name, or its address without brackets. */
+  get #host(): string {
+    return this.#url.hostname.replace(/^\[|\]$/g, '');
+  }
+
   #connect(host: string, port: number, signal: AbortSignal | undefined): Promise<Duplex> {
     const { protocol, origin, username, password } = this.#url;
     const where = `${host.includes(':') ? `[${host}]` : host}:${port}`;
@@ -53,7 +59,7 @@ export class ProxyTunnel implements Tunnel {
     const isSecure = protocol === 'https:';
     // Credentials in the URL would also be sent as Authorization, which is meant for the target.
     const request = (isSecure ? httpsRequest : httpRequest)(origin, {
-      ...(isSecure ? { secureContext: clientTlsContext() } : {}),
+      ...(isSecure ? { secureContext: clientTlsContext(), servername: this.#host } : {}),
       method: 'CONNECT',
       path: where,
       headers: {
@@ -62,7 +68,7 @@ export class ProxyTunnel implements Tunnel {
           ? {}
           : { 'proxy-authorization': `Basic ${Buffer.from(login).toString('base64')}` }),
       },
-      agent: false,
+      agent: isSecure && new TlsAgent(),
       timeout: SLOW_STEP_TIMEOUT_MS,
       signal,
     });
@@ -87,14 +93,14 @@ export class ProxyTunnel implements Tunnel {
   }
 
   async #socks(host: string, port: number): Promise<Duplex> {
-    const { hostname, port: typed, protocol, username, password } = this.#url;
+    const { port: typed, protocol, username, password } = this.#url;
     // Imported lazily, because it delays the start of every command.
     const { SocksClient, SocksClientError } = await import('socks');
     try {
       const { socket } = await SocksClient.createConnection({
         command: 'connect',
         proxy: {
-          host: hostname.replace(/^\[|\]$/g, ''),
+          host: this.#host,
           port: Number(typed || SOCKS_PORT),
           type: protocol.startsWith('socks4') ? 4 : 5,
           ...(username === ''

@@ -1,9 +1,10 @@
 /** Gives an external client a local port that forwards to a member, through the connection's tunnel and TLS. */
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, isIP, type Server, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
-import { connect as connectTls, createServer as createTlsServer, type TLSSocket } from 'node:tls';
+import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import type { Disposable } from '#base/disposable.ts';
+import { connectTls } from '#base/tls-client.ts';
 import type { Access } from '../access.ts';
 import { certificateName, type Endpoint, hostAndPort, isSocketPath } from '../endpoint.ts';
 
@@ -90,11 +91,8 @@ export class Relay implements Disposable {
 
   #secure(socket: Duplex, protocol: string | null): TLSSocket {
     const { context, serverName, skipVerify } = this.#access.tls();
-    const host = serverName ?? certificateName(this.#endpoint);
-    return connectTls({
+    return connectTls(serverName ?? certificateName(this.#endpoint), {
       socket,
-      host,
-      servername: isIP(host) === 0 ? host : '',
       secureContext: context,
       rejectUnauthorized: !skipVerify,
       ALPNProtocols: protocol === null ? undefined : [protocol],

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { Agent, request as httpsRequest } from 'node:https';
+import { request as httpsRequest } from 'node:https';
 import { isNewer } from '#base/version.ts';
 import type { NewVersion } from '#contract/app/app.ts';
+import { TlsAgent } from '#remote/tls/tls-agent.ts';
 import { clientTlsContext } from '#remote/tls/tls-context.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -18,7 +19,7 @@ export async function findNewer(releases: string, version: string): Promise<NewV
   const request = releases.startsWith('https:')
     ? httpsRequest(releases, {
         ...options,
-        agent: new Agent({ secureContext: clientTlsContext() }),
+        agent: new TlsAgent({ secureContext: clientTlsContext() }),
       })
     : httpRequest(releases, options);
   const [response] = (await once(request.on('error', () => {}).end(), 'response')) as [

@@ -1,10 +1,13 @@
 // @module-tag integration
+import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { gzipSync } from 'node:zlib';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { makeCertificate } from '#certificates/certificate.ts';
 import { Access } from '#remote/access.ts';
 import { Metrics, readText } from './prometheus-text.ts';
 
@@ -61,6 +64,26 @@ async function answering(body: Buffer, headers: Record<string, string>) {
 }
 
 describe('readText', () => {
+  it('verifies a server name that is an IP address, and keeps the connection for the next request', async () => {
+    const { certPem: cert, keyPem: key } = makeCertificate({ hosts: ['127.0.0.5'], days: 1 });
+    const server = createTlsServer({ cert, key }, (_, response) => response.end(TEXT));
+    const onConnection = vi.fn();
+    await once(server.on('connection', onConnection).listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => server.close().closeAllConnections());
+    const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const accessAs = (serverName?: string) =>
+      new Access({ tls: { ca: { kind: 'pem', pem: cert }, serverName, skipVerify: false } });
+    const access = accessAs('127.0.0.5');
+    expect(await readText(url, '/metrics', access)).toBe(TEXT);
+    expect(await readText(url, '/metrics', access)).toBe(TEXT);
+    expect(onConnection).toHaveBeenCalledOnce();
+    for (const other of ['127.0.0.6', undefined]) {
+      await expect(readText(url, '/metrics', accessAs(other))).rejects.toMatchObject({
+        code: 'ERR_TLS_CERT_ALTNAME_INVALID',
+      });
+    }
+  });
+
   it('decompresses gzip, and rejects a truncated or oversized response', async () => {
     const packed = { 'content-encoding': 'gzip' };
     const metrics = await answering(gzipSync(TEXT), packed);

@@ -1,16 +1,20 @@
 /** Reads the values that etcd exposes only as Prometheus metrics. */
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import { isIP } from 'node:net';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { Access } from '#remote/access.ts';
 import { certificateName, isLoopback, isSocketPath, parseEndpoint } from '#remote/endpoint.ts';
+import { TlsAgent } from '#remote/tls/tls-agent.ts';
 import { isDistant } from './distance.ts';
 
 const TIMEOUT_MS = 1_500;
 const MAX_BYTES = 4 * 1024 * 1024;
 const HTTP_OK = 200;
 const LINE = /^([A-Za-z_:][\w:]*)(?:\{([^}]*)\})? (\S+)/gm;
+/** Keeps a connection from one scrape to the next, as Node's global agent does. */
+const TLS_AGENT = new TlsAgent({ keepAlive: true, timeout: 5_000 });
 
 /** One scrape. `value` sums a metric over all labels, and `by` sums it for each value of one label. */
 export class Metrics {
@@ -102,13 +106,14 @@ function open(
   };
   if (!endpoint.secure) return httpRequest(target, options, onResponse);
   const { context, serverName, skipVerify } = access.tls();
-  const servername = serverName ?? (isSocket ? certificateName(endpoint) : null);
   const tls = {
     secureContext: context,
     rejectUnauthorized: !skipVerify,
-    ...(servername === null ? {} : { servername }),
+    servername: serverName ?? certificateName(endpoint),
+    agent: TLS_AGENT,
   };
   // A proxy chooses its virtual host by this header.
-  const headers = { ...options.headers, ...(serverName === null ? {} : { host: serverName }) };
+  const hasHostName = serverName !== null && isIP(serverName) === 0;
+  const headers = { ...options.headers, ...(hasHostName && { host: serverName }) };
   return httpsRequest(target, { ...options, ...tls, headers }, onResponse);
 }

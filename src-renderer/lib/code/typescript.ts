@@ -8,6 +8,7 @@ const TARGETS = { mod: 'Mod', create: 'Create', version: 'Version', value: 'Valu
 const OPERATORS = { '=': '==', '!=': '!=', '<': '<', '>': '>' } as const;
 /** grpc-js sends the host of such an endpoint as the TLS server name, which Node 25 and later reject. */
 const TLS_BY_IP_ADDRESS = /^https:\/\/(\[|[\d.]+(:|\/|$))/;
+const IP_ADDRESS = /^[\d.]+$|:/;
 
 /** Returns a runnable program that performs the action with the npm package etcd3. */
 export function toTypeScript(action: KeyAction, settings: ClientSettings): string {
@@ -48,9 +49,11 @@ function hostsOf({ endpoints, certificates }: ClientSettings): string[] {
   return hosts.map((host) => host.replace('https://127.0.0.1:', 'https://localhost:'));
 }
 
-/** A server name replaces the address, except in etcd3's login. */
+/** A server name replaces the address, except in etcd3's login. grpc-js also sends a name that is an IP address. */
 function needsDnsName(settings: ClientSettings): boolean {
-  if (settings.tls?.serverName && settings.user === undefined) return false;
+  const serverName = settings.tls?.serverName ?? '';
+  if (IP_ADDRESS.test(serverName)) return true;
+  if (serverName !== '' && settings.user === undefined) return false;
   return hostsOf(settings).some((host) => TLS_BY_IP_ADDRESS.test(host));
 }
 

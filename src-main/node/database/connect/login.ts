@@ -1,9 +1,9 @@
 /* Connects to one address and logs in, with and without TLS in the order that `sslmode` gives. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
 import pg from 'pg';
 import { systemErrorCode } from '#base/errors.ts';
+import { connectTls } from '#base/tls-client.ts';
 import { databaseMessage } from '#messages/database.ts';
 import { isUnreachable, Misconfigured, RefusedConnection } from '../errors.ts';
 import { Client } from './client.ts';
@@ -106,8 +106,10 @@ class Attempt {
       throw new Misconfigured(databaseMessage('noTls'), databaseMessage('enableTls'));
     }
     this.#usesTls = true;
-    const options = tlsOptions(this.#settings, this.#endpoint.name);
-    this.#socket = connectTls({ ...options, socket: this.#socket }).on('error', () => {});
+    const { name } = this.#endpoint;
+    const options = { ...tlsOptions(this.#settings, name), socket: this.#socket };
+    const sendsName = (this.#settings.sslsni ?? '1').startsWith('1');
+    this.#socket = connectTls(name, options, { sendsName }).on('error', () => {});
     await once(this.#socket, 'secureConnect');
   }
 

@@ -2,21 +2,13 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import tls from 'node:tls';
 import { errorMessage } from '#base/errors.ts';
 import { databaseMessage } from '#messages/database.ts';
 import { Misconfigured } from '../errors.ts';
 import { TLS_FILES, userFile } from './files.ts';
 import type { ConnectionSettings } from './settings.ts';
-
-/** The authorities of Debian, Red Hat, SUSE, and Alpine or macOS. */
-const SYSTEM_BUNDLES = [
-  '/etc/ssl/certs/ca-certificates.crt',
-  '/etc/pki/tls/certs/ca-bundle.crt',
-  '/etc/ssl/ca-bundle.pem',
-  '/etc/ssl/cert.pem',
-];
 
 /** Throws Misconfigured if a named file is missing. libpq would connect without the check that the file is for. */
 export function requireTlsFiles(settings: ConnectionSettings): void {
@@ -32,7 +24,7 @@ export function requireTlsFiles(settings: ConnectionSettings): void {
 
 /** Returns the options for a connection to the host with this name. Throws Misconfigured. */
 export function tlsOptions(settings: ConnectionSettings, host: string): tls.ConnectionOptions {
-  const { sslmode, sslsni = '1' } = settings;
+  const { sslmode } = settings;
   try {
     const trust = trustOf(settings);
     return {
@@ -44,7 +36,6 @@ export function tlsOptions(settings: ConnectionSettings, host: string): tls.Conn
       rejectUnauthorized: trust !== undefined,
       checkServerIdentity: (_, { raw }) =>
         sslmode === 'verify-full' ? checkName(new X509Certificate(raw), host) : undefined,
-      ...(sslsni.startsWith('1') && isIP(host) === 0 && { servername: host }),
       ALPNProtocols: ['postgresql'],
     };
   } catch (error) {
@@ -62,7 +53,7 @@ function trustOf(settings: ConnectionSettings): tls.SecureContextOptions | undef
   const file = sslrootcert || userFile(env, '.postgresql/root.crt');
   if (sslrootcert || existsSync(file)) {
     const list = sslcrl || (sslcrldir ? '' : userFile(env, '.postgresql/root.crl'));
-    const lists = readExisting([list, ...hashedFiles(sslcrldir, /\.r\d+$/)]);
+    const lists = readExisting([list, ...revocationLists(sslcrldir)]);
     // Node.js reads only the first revocation list of each string.
     const crl = lists.flatMap((text) => text.match(/-+BEGIN X509 CRL.+?END X509 CRL-+/gs) ?? []);
     return { ca: readFileSync(file), crl };
@@ -73,19 +64,10 @@ function trustOf(settings: ConnectionSettings): tls.SecureContextOptions | undef
   throw new Misconfigured(databaseMessage('noRootCert', { file }), databaseMessage('addRootCert'));
 }
 
-/** Finds the authorities where OpenSSL would. Without any, those of Node.js apply. */
-function systemTrust({ SSL_CERT_FILE, SSL_CERT_DIR }: NodeJS.ProcessEnv): tls.SecureContextOptions {
-  const folders = SSL_CERT_DIR?.split(delimiter) ?? [];
-  const ca = readExisting([
-    SSL_CERT_FILE || (SYSTEM_BUNDLES.find(existsSync) ?? ''),
-    ...folders.flatMap((folder) => hashedFiles(folder, /\.\d+$/)),
-  ]);
-  if (ca.length > 0 || SSL_CERT_FILE) return { ca };
-  // Node.js 22.15 and later can read the certificate store of Windows.
-  const stored = (tls as { getCACertificates?(kind: string): string[] }).getCACertificates?.(
-    'system',
-  );
-  return stored?.length ? { ca: stored } : {};
+/** Node.js reads SSL_CERT_FILE only on Linux. If the system has no authorities, those of Node.js apply. */
+function systemTrust({ SSL_CERT_FILE = '' }: NodeJS.ProcessEnv): tls.SecureContextOptions {
+  const ca = [...tls.getCACertificates('system'), ...readExisting([SSL_CERT_FILE])];
+  return ca.length > 0 || SSL_CERT_FILE ? { ca } : {};
 }
 
 function clientCertificateOf(settings: ConnectionSettings): tls.SecureContextOptions {
@@ -109,10 +91,10 @@ function checkName(certificate: X509Certificate, host: string): Error | undefine
   );
 }
 
-/** Lists the files of a folder that was prepared with `openssl rehash`. */
-function hashedFiles(folder: string | undefined, suffix: RegExp): string[] {
+/** Lists the revocation lists of a folder that was prepared with `openssl rehash`. */
+function revocationLists(folder: string | undefined): string[] {
   if (!folder || !existsSync(folder)) return [];
-  return readdirSync(folder).flatMap((name) => (suffix.test(name) ? join(folder, name) : []));
+  return readdirSync(folder).flatMap((name) => (/\.r\d+$/.test(name) ? join(folder, name) : []));
 }
 
 function readExisting(files: readonly string[]): string[] {

@@ -181,6 +181,14 @@ export const supervisorMessage = defineMessages('supervisor', {
     en: 'Stop that process, or start the cluster on other ports: "up", "clusters create" and "clusters set" take --port.',
     zh: '请停止该进程，或使用其他端口启动集群：“up”、“clusters create”和“clusters set”均支持 --port。',
   },
+  otherServer: {
+    en: 'the server at {url} was not started with the arguments of node {node}, so Raftdeck does not use it',
+    zh: '{url} 上的服务器不是用节点 {node} 的参数启动的，因此 Raftdeck 不使用它',
+  },
+  otherServerHint: {
+    en: 'Stop that server, or make your wrapper pass all its arguments on to etcd. To use the server as it is, add it as a connection: raftdeck connections add NAME --endpoints {url}',
+    zh: '请停止该服务器，或让包装脚本把全部参数传给 etcd。如需直接使用该服务器，请将其添加为连接：raftdeck connections add NAME --endpoints {url}',
+  },
   noFreePorts: {
     en: 'cannot find {count} consecutive free ports starting at {from}',
     zh: '从 {from} 起找不到 {count} 个连续的空闲端口',

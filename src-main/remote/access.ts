@@ -31,8 +31,8 @@ export interface AccessSettings {
   timeoutMs?: number | undefined;
   /** The start of the user agent. The default identifies the app. */
   userAgent?: string | undefined;
-  /** Local clusters only. Returns whether the node at this URL has yet to report that it listens, and is not to be dialled. */
-  isStarting?: ((url: string) => boolean) | undefined;
+  /** Local clusters only. Rejects with a RemoteError unless the endpoint's server may get requests. It waits for a silent server until `signal` is aborted. */
+  verifyServer?: ((endpoint: Endpoint, signal: AbortSignal) => Promise<void>) | undefined;
 }
 
 export const DEFAULT_TIMEOUT_MS = 5_000;
@@ -111,8 +111,8 @@ export class Access implements Disposable {
     for (const forwarder of [this.#forwarder, ...this.#proxies.values()]) forwarder?.allowRetry();
   }
 
-  get isStarting(): AccessSettings['isStarting'] {
-    return this.#settings.isStarting;
+  get verifyServer(): AccessSettings['verifyServer'] {
+    return this.#settings.verifyServer;
   }
 
   get metricsEndpoints(): readonly string[] {

@@ -14,7 +14,7 @@ import { Emitter } from '#base/emitter.ts';
 import { sharedSourcePort } from '#base/source-port.ts';
 import type { Access } from './access.ts';
 import { type Burst, sendBurst, type WithHeader } from './burst.ts';
-import { connectionClosed, notListening, notResponding, unresolved } from './call-parts.ts';
+import { connectionClosed, notResponding, unresolved } from './call-parts.ts';
 import {
   type DialAddress,
   FIXED_TARGET,
@@ -244,15 +244,15 @@ export class Transport {
   }
 
   async #dial(): Promise<void> {
-    const { address, url } = this.#endpoint;
-    const { isStarting } = this.#access;
+    const { address } = this.#endpoint;
+    const { verifyServer } = this.#access;
     const socketPath = this.#access.socketTo(this.#endpoint);
     const addresses = await resolveAddresses(address, socketPath, this.#destroyed.signal).catch(
       (cause: unknown) => Promise.reject(unresolved(address, cause)),
     );
+    await verifyServer?.(this.#endpoint, this.#destroyed.signal);
     if (!this.#isDialling) return;
-    if (isStarting?.(url)) throw notListening(address);
-    const isLocalCluster = isStarting !== undefined;
+    const isLocalCluster = verifyServer !== undefined;
     this.#addresses = addresses.map((one) =>
       isLocalCluster && 'host' in one ? { ...one, ...sharedSourcePort(one.host) } : one,
     );

@@ -86,12 +86,10 @@ export function serverNames(host: ClientHost | undefined): string[] {
   return [...new Set([LOOPBACK, '::1', 'localhost', ...added])].filter((one) => !isWildcard(one));
 }
 
-/** Returns the flags that keep web pages away, and keep Raftdeck's own RPCs from an opened address. */
+/** Returns the flags that keep web pages and Raftdeck's own RPCs away from an opened address. */
 export function protectionFlags(host: ClientHost | undefined, engine: 'etcd' | 'own'): string[] {
-  // By default etcd lets every page read its responses. It rejects an origin without a port.
-  const cors = engine === 'etcd' ? ['--cors', 'http://none.invalid:1'] : [];
-  if (host === undefined) return cors;
+  if (host === undefined) return [];
   // After DNS rebinding a page sends a GET request without an Origin header, so only its Host header reveals it.
   const flags = [WHITELIST_FLAG, serverNames(host).join()];
-  return [...flags, ...(engine === 'etcd' ? cors : ['--experimental-private-rpcs'])];
+  return engine === 'etcd' ? flags : [...flags, '--experimental-private-rpcs'];
 }

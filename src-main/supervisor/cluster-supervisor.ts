@@ -34,6 +34,7 @@ import {
 } from './processes/restart-policy.ts';
 import { restoreData } from './restore/restore.ts';
 import { settleRootPassword } from './root-password.ts';
+import type { Server } from './server-identity.ts';
 import { withSetup } from './setup.ts';
 
 export interface ClusterSupervisorOptions {
@@ -41,8 +42,6 @@ export interface ClusterSupervisorOptions {
   /** An absolute path. Unless it only observes, the caller must hold the lock of the enclosing data folder. */
   clusterDir: string;
   launcher?: Launcher;
-  /** Called before a node is restarted to identify its server. See `finishRelaunches`. */
-  onRelaunch?: (() => void) | undefined;
   /** JavaScript entry of the bundled node. */
   nodeEntry?: string;
   env?: NodeJS.ProcessEnv;
@@ -357,6 +356,11 @@ export class ClusterSupervisor {
     this.#member(name).node.resume();
   }
 
+  /** Checks the server on a node's client port for a new connection. */
+  checkServer(name: string, signal: AbortSignal): Promise<Server> {
+    return this.#member(name).node.checkServer(signal);
+  }
+
   logs(name: string): LogTail {
     return this.#member(name).tail;
   }
@@ -376,11 +380,6 @@ export class ClusterSupervisor {
       }
       check(this.snapshot());
     });
-  }
-
-  /** Waits until every node that was stopped to identify its server runs again. No such restart begins after `end`. */
-  finishRelaunches(): Promise<void> {
-    return this.#each((node) => node.relaunched);
   }
 
   /** Stops supervising. Running nodes keep running, and the next supervisor finds them. */
@@ -438,7 +437,6 @@ export class ClusterSupervisor {
       logger: options.logger ?? silentLogger,
       onChange: () => this.#changes.emit(this.snapshot()),
       end,
-      onRelaunch: () => options.onRelaunch?.(),
       prepare: async () => {
         await prepareCertificates(this.#definition, this.clusterDir);
         await this.#restore(end);

@@ -16,12 +16,6 @@ export interface NodePaths {
   /** Our node locks this folder while its process exists, and keeps its control channel there. */
   controlDir: string;
   pidFile: string;
-  /** Holds the pid and the sockets of a node that has been seen listening. That server need not be identified again. */
-  identifiedFile: string;
-  /** Holds the modification time that etcd's database had at the last launch. */
-  databaseTimeFile: string;
-  /** Exists if the node's wrapper is known to start a service. Holds its member ID, or nothing if that is not constant. */
-  outsideServerFile: string;
   stderrFile: string;
   logFile: string;
   clusterDir: string;
@@ -36,9 +30,6 @@ export function nodePaths(clusterDir: string, node: NodeDefinition): NodePaths {
     stateDir: join(clusterDir, node.dataDir, 'member', 'state'),
     controlDir: join(nodeDir, 'control'),
     pidFile: join(nodeDir, PID_FILE),
-    identifiedFile: join(nodeDir, 'identified'),
-    databaseTimeFile: join(nodeDir, 'etcd-db-time'),
-    outsideServerFile: join(nodeDir, 'outside-server'),
     stderrFile: join(nodeDir, 'stderr.log'),
     logFile: join(clusterDir, 'logs', `${node.name}.log`),
   };

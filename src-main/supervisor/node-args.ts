@@ -5,10 +5,13 @@ import { certificateFiles } from './certificates.ts';
 import { listenUrls, protectionFlags, serverNames, WHITELIST_FLAG } from './client-host.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import { clientUrl, hasSecurePeers, type NodePaths, peerUrl } from './layout.ts';
+import { CORS_FLAG, newOrigin } from './server-identity.ts';
 
 export const LEASE_PAUSE_FLAG = '--experimental-lease-pause-file';
+/** Matches a user's --cors unless it is empty or `*`, to which etcd lets nothing be added. */
+const ORIGIN_LIST = /^--cors=(?!\*?$)/;
 
-/** Returns a node's flags. The bundled node and an etcd binary accept the same basic flags. */
+/** Returns the flags for one launch of a node. The bundled node and an etcd binary accept the same basic flags. */
 export function nodeArgs(
   cluster: ClusterDefinition,
   node: NodeDefinition,
@@ -21,6 +24,9 @@ export function nodeArgs(
     ['--advertise-client-urls', advertisedUrl(clientHost, clientUrl(node))],
     protectionFlags(clientHost, cluster.engine.kind === 'binary' ? 'etcd' : 'own'),
   ];
+  // The origin identifies this launch. It also replaces etcd's default, which lets every web page read its responses.
+  const origins = cluster.engine.kind === 'binary' ? [newOrigin()] : [];
+  args.push(...origins.map((origin) => [CORS_FLAG, origin]));
   if (cluster.engine.kind !== 'database') args.push(...memberArgs(cluster, node, paths));
   if (cluster.engine.kind !== 'binary') {
     args.push([LEASE_PAUSE_FLAG, leasePauseFile(paths.clusterDir)]);
@@ -37,14 +43,15 @@ export function nodeArgs(
     args.push(...tlsArgs(paths, hasPeers ? ['', 'peer-'] : ['']));
   }
   args.push(['--log-outputs', logsToStderr(cluster, paths) ? 'stderr' : paths.logFile]);
-  return [...args.flat(), ...userArgs(cluster)];
+  return [...args.flat(), ...userArgs(cluster, origins)];
 }
 
-/** These come last, so that they override the defaults. The app and containers stay on a user's whitelist. */
-function userArgs({ flags = [], clientHost }: ClusterDefinition): string[] {
-  return flags.map((flag) =>
-    flag.startsWith(`${WHITELIST_FLAG}=`) ? [flag, ...serverNames(clientHost)].join() : flag,
-  );
+/** These come last, so that they override the defaults. A user's list keeps the entries that the app and containers need. */
+function userArgs({ flags = [], clientHost }: ClusterDefinition, origins: string[]): string[] {
+  return flags.map((flag) => {
+    if (flag.startsWith(`${WHITELIST_FLAG}=`)) return [flag, ...serverNames(clientHost)].join();
+    return ORIGIN_LIST.test(flag) ? [flag, ...origins].join() : flag;
+  });
 }
 
 /** Returns the flags of a node that stores its own keys. */

@@ -1,3 +1,4 @@
+import type { Text } from '#base/message.ts';
 import type { Cause } from '#contract/startup/verdict.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 
@@ -36,8 +37,8 @@ export interface NodeSnapshot {
   adopted: boolean;
   /** The process is paused and does not respond. */
   paused: boolean;
-  /** The node is starting, and may be restarted to find out whether the server on its port is its own. */
-  isIdentifying?: true;
+  /** The node is starting, and the server on its client port was not started with its arguments. */
+  hasOtherServer?: true;
   /** The number of automatic restarts since the last requested start. */
   restarts: number;
   nextRestartAtMs: number | null;
@@ -62,4 +63,15 @@ export function describeExit({ signal, code, reason: cause }: NodeExit): string 
       ? supervisorMessage('exitedWithCode', { code })
       : supervisorMessage('exitedWithCodeAndCause', { code, cause }),
   );
+}
+
+/** Explains why the server on a node's client port is not used, and what the user can do. */
+export function describeOtherServer({
+  name: node,
+  clientUrl: url,
+}: Pick<NodeSnapshot, 'name' | 'clientUrl'>): { message: Text; hint: Text } {
+  return {
+    message: supervisorMessage('otherServer', { node, url }),
+    hint: supervisorMessage('otherServerHint', { url }),
+  };
 }

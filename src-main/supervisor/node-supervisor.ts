@@ -18,20 +18,19 @@ import type { LogTail } from './logs/log-tail.ts';
 import { logsToStderr, nodeArgs, nodeEnvironment, storageFlagsIn } from './node-args.ts';
 import { type NodeProcess, pause, prepareControl, requestStop, resume } from './node-commands.ts';
 import { describeExit, type NodeExit, type NodeSnapshot, type NodeState } from './node-state.ts';
-import { ServiceCheck } from './outside-server.ts';
 import { checkPorts } from './ports/ports.ts';
 import { AdoptedChild } from './processes/adopted-child.ts';
 import { findOrphan, type Orphan, stateUnknown } from './processes/orphans.ts';
-import { removePidFile, writeLaunchMark, writePidFile } from './processes/pid-file.ts';
+import { readPidFile, removePidFile, writeLaunchMark, writePidFile } from './processes/pid-file.ts';
 import type { RestartPolicy } from './processes/restart-policy.ts';
 import {
-  expectReport,
-  isListening,
+  countsAsRunning,
+  pollNode,
+  probeNode,
+  removeReport,
   type StartingNode,
-  type WaitProgress,
-  whenListening,
 } from './readiness.ts';
-import { memberIdOnPort } from './server-identity.ts';
+import { identifyServer, type LaunchedEtcd, type Server } from './server-identity.ts';
 
 /** A node that does not stop on request is killed after this long. */
 export const DEFAULT_STOP_DEADLINE_MS = 10_000;
@@ -75,7 +74,6 @@ export interface NodeSupervisorOptions {
   tail: LogTail;
   logger: Logger;
   onChange: () => void;
-  onRelaunch: () => void;
   end: AbortSignal;
   /** Prepares the cluster before any of its nodes starts. */
   prepare: () => Promise<void>;
@@ -99,7 +97,7 @@ export class NodeSupervisor {
   #startedAtMs: number | null = null;
   /** Monotonic time, or null while the node is not serving. */
   #servingSinceMs: number | null = null;
-  #requestedExit: 'stop' | 'kill' | 'relaunch' | null = null;
+  #requestedExit: 'stop' | 'kill' | null = null;
   #lastExit: NodeExit | null = null;
   #restarts = 0;
   #nextRestartAtMs: number | null = null;
@@ -111,9 +109,7 @@ export class NodeSupervisor {
   #logOffset = 0;
   #disposed = false;
   #isObserver = false;
-  /** A relaunch keeps this, and every other launch replaces it. */
-  #serviceCheck = new ServiceCheck();
-  #relaunched: Promise<void> = Promise.resolve();
+  #hasOtherServer = false;
   /** Serializes start, stop and restart. */
   readonly #commands = new Sequencer();
   #ended: Promise<void> = Promise.resolve();
@@ -127,11 +123,6 @@ export class NodeSupervisor {
     return this.#state;
   }
 
-  /** Resolves once no restart for an identification is in progress. */
-  get relaunched(): Promise<void> {
-    return this.#relaunched;
-  }
-
   snapshot(): NodeSnapshot {
     const { node, paths } = this.#options;
     return {
@@ -142,7 +133,7 @@ export class NodeSupervisor {
       startedAtMs: this.#startedAtMs,
       adopted: this.#adopted,
       paused: this.#paused,
-      ...(this.#isIdentifying() && { isIdentifying: true }),
+      ...(this.#hasOtherServer && this.#state === 'starting' && { hasOtherServer: true }),
       restarts: this.#restarts,
       nextRestartAtMs: this.#nextRestartAtMs,
       lastExit: this.#lastExit,
@@ -161,6 +152,21 @@ export class NodeSupervisor {
 
   isRunningWithout(flag: string): boolean {
     return this.#child !== null && !this.#command.includes(flag);
+  }
+
+  /** Checks the server on the client port for a new connection, and waits for a silent one until `signal` is aborted. */
+  async checkServer(signal: AbortSignal): Promise<Server> {
+    // Our node has its port from its report until its exit. After that, the cluster ID protects a connection.
+    if (!this.#isEtcd) return this.#state === 'starting' ? 'none' : 'own';
+    const child = this.#child;
+    // The pid file also covers a process that cannot be identified, and one that another supervisor has just launched.
+    const isSupervised = child !== null && !this.#isObserver;
+    const launch = isSupervised
+      ? { command: this.#command }
+      : await readPidFile(this.#options.paths.pidFile);
+    const server = await identifyServer(this.#etcdWith(launch?.command ?? []), signal);
+    if (child !== null && child === this.#child && !signal.aborted) this.#onServer(server);
+    return server;
   }
 
   /** Finds a process that an earlier supervisor left running, and applies the policy to it. */
@@ -202,7 +208,6 @@ export class NodeSupervisor {
 
   /** Stops the node gracefully, and kills it after the deadline. Does nothing if it is not running. */
   stop(withinMs = this.#options.stopDeadlineMs): Promise<void> {
-    this.#serviceCheck.cancel();
     return this.#commands.take(() => this.#end('stop', withinMs));
   }
 
@@ -270,9 +275,8 @@ export class NodeSupervisor {
     this.#options.onChange();
   }
 
-  async #launch(serviceCheck = new ServiceCheck()): Promise<void> {
+  async #launch(): Promise<void> {
     const { cluster, node, paths, launcher, tail, withPortLock, prepare } = this.#options;
-    this.#serviceCheck = serviceCheck;
     await mkdir(paths.nodeDir, { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.dataDir), { recursive: true, mode: 0o700 });
     await mkdir(dirname(paths.logFile), { recursive: true, mode: 0o700 });
@@ -287,23 +291,18 @@ export class NodeSupervisor {
     const command = [spec.program.path, ...spec.args];
     const child = await withPortLock(async () => {
       await prepare();
-      await checkPorts(cluster(), [node]).catch((error: unknown) => {
-        if (!serviceCheck.hasFailed) throw error;
-        // The other server may still leave before a slow wrapper runs etcd.
-        this.#noteFailedStart(error);
-      });
+      await checkPorts(cluster(), [node]);
+      removeReport(paths.controlDir);
       this.#enter('starting');
       await this.#tolerate(writeLaunchMark(paths.pidFile, command));
-      // A shutdown that leaves the nodes running must not lose one that was stopped only for a restart.
-      if (serviceCheck.isRestarting ? this.#disposed : this.#isShuttingDown()) {
+      if (this.#isShuttingDown()) {
         const message = supervisorMessage('startDuringShutdown', { node: node.name });
         throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
       }
       this.#hasControl = command.includes(CONTROL_FLAG);
-      const canReport = serviceCheck.hasFailed || expectReport(paths, this.#hasControl);
       const launched = await launcher.launch(spec);
       this.#command = command;
-      this.#attach(launched, canReport);
+      this.#attach(launched);
       return launched;
     });
     await this.#tolerate(writePidFile(paths.pidFile, child.pid, command));
@@ -346,37 +345,41 @@ export class NodeSupervisor {
 
   /** Throws NodeStateUnknown, because a process that may not be the node must be neither signalled nor ignored. */
   async #adoptOrphan(): Promise<void> {
-    const { paths, node, clock, wallClockMs } = this.#options;
+    const { paths, node, clock } = this.#options;
     const orphan = this.#orphan?.identity ? this.#orphan : await findOrphan(paths);
     if (orphan?.identity === null) throw stateUnknown(node.name, orphan.pid, paths);
     this.#orphan = orphan;
     if (orphan === null) return this.#enter('stopped');
     this.#command = orphan.command;
     this.#hasControl = orphan.hasControl;
-    const ageMs = Math.abs(wallClockMs() - (orphan.launchedAtMs ?? 0));
-    // Checked first, because a starting node is not dialled.
-    const listens = await isListening(this.#startingNode(orphan.pid, true), ageMs);
-    this.#enter(listens ? 'running' : 'starting');
+    const server = await probeNode(this.#startingNode());
+    this.#hasOtherServer = server === 'other';
+    this.#enter(countsAsRunning(server) ? 'running' : 'starting');
     this.#orphan = null;
     const child = new AdoptedChild(orphan.pid, orphan.identity, clock);
-    this.#attach(child, true);
+    this.#attach(child);
     this.#adopted = true;
     this.#paused = orphan.paused;
     this.#startedAtMs = orphan.launchedAtMs;
     this.#options.onChange();
   }
 
-  #startingNode(pid: number, canReport: boolean): StartingNode {
-    const { node, paths, cluster } = this.#options;
-    const { clientPort: port, peerPort } = node;
-    const { token, nodes } = cluster();
-    const peerUrls = nodes.map(peerUrl);
-    const tls = node.secure === true ? certificateFiles(paths.clusterDir) : null;
-    const identity = { pid, port, dataDir: paths.dataDir, peerPort, peerUrls, token, tls };
-    return { ...identity, paths, hasControl: this.#hasControl, canReport };
+  get #isEtcd(): boolean {
+    return this.#options.cluster().engine.kind === 'binary';
   }
 
-  #attach(child: ChildHandle, canReport: boolean): void {
+  #etcdWith(command: readonly string[]): LaunchedEtcd {
+    const { node, paths } = this.#options;
+    const tls = node.secure === true ? certificateFiles(paths.clusterDir) : null;
+    return { port: node.clientPort, command, tls };
+  }
+
+  #startingNode(): StartingNode {
+    const { controlDir } = this.#options.paths;
+    return this.#isEtcd ? this.#etcdWith(this.#command) : { controlDir };
+  }
+
+  #attach(child: ChildHandle): void {
     const { clock, wallClockMs } = this.#options;
     this.#child = child;
     this.#adopted = false;
@@ -391,56 +394,30 @@ export class NodeSupervisor {
       child.release?.();
       return;
     }
-    const onListening = (): void => {
-      this.#servingSinceMs = clock.nowMs();
-      if (this.#state === 'starting') this.#enter('running');
-    };
-    if (this.#state === 'running') onListening();
-    else {
-      this.#cancelReadiness = whenListening(this.#startingNode(child.pid, canReport), clock, {
-        onListening,
-        onProgress: (progress) => this.#onWaitProgress(child, progress),
-      });
-    }
+    if (this.#state === 'running') this.#servingSinceMs = clock.nowMs();
+    else this.#pollUntilRunning();
     this.#options.onChange();
   }
 
-  #onWaitProgress(child: ChildHandle, progress: WaitProgress): void {
-    const wasIdentifying = this.#isIdentifying();
-    const isDue = this.#serviceCheck.isRestartDue(progress);
-    if (isDue) this.#relaunched = this.#commands.take(() => this.#relaunch(child));
-    if (this.#isIdentifying() !== wasIdentifying) this.#options.onChange();
+  #pollUntilRunning(): void {
+    const onServer = (server: Server) => this.#onServer(server);
+    this.#cancelReadiness = pollNode(this.#startingNode(), this.#options.clock, onServer);
   }
 
-  #isIdentifying(): boolean {
-    if (this.#isObserver || this.#paused || this.#isShuttingDown()) return false;
-    return this.#state === 'starting' && this.#serviceCheck.isPending;
-  }
-
-  /** Restarts a starting node, to find out whether the server on its port stops with it. */
-  async #relaunch(child: ChildHandle): Promise<void> {
-    const { node, paths, clock, stopDeadlineMs, withPortLock, logger } = this.#options;
-    const check = this.#serviceCheck;
-    try {
-      // The lock keeps others from finding the port in use while the node's own server stops.
-      const isStopped = await withPortLock(async () => {
-        const memberId = await memberIdOnPort(this.#startingNode(child.pid, true));
-        if (this.#child !== child || !this.#isIdentifying()) return false;
-        this.#options.onRelaunch();
-        if (!check.stop(child, memberId)) return false;
-        logger.warn('restarting the node to identify the server on its port', { node: node.name });
-        this.#requestedExit = 'relaunch';
-        this.#cancelReadiness();
-        const hasExited = await settlesWithin(stopDeadlineMs, this.#ended, clock);
-        if (!hasExited) await this.#forceExit(child);
-        await check.judge(child, [node.clientPort, node.peerPort], paths, clock);
-        return true;
-      });
-      const isWanted = this.#state === 'starting' && check.isRestarting && !this.#disposed;
-      if (isStopped && isWanted) await this.#launch(check);
-    } catch (error) {
-      this.#noteFailedStart(error);
-      this.#enter('crashed');
+  /** Nothing is restarted or signalled because of another server, which may still leave before a slow wrapper runs etcd. */
+  #onServer(server: Server): void {
+    if (this.#disposed) return;
+    const hadOtherServer = this.#hasOtherServer;
+    this.#hasOtherServer = server === 'other';
+    if (this.#state === 'starting' && countsAsRunning(server)) {
+      this.#cancelReadiness();
+      this.#servingSinceMs = this.#options.clock.nowMs();
+      this.#enter('running');
+    } else if (this.#state === 'running' && this.#hasOtherServer) {
+      this.#pollUntilRunning();
+      this.#enter('starting');
+    } else if (this.#hasOtherServer !== hadOtherServer) {
+      this.#options.onChange();
     }
   }
 
@@ -451,6 +428,7 @@ export class NodeSupervisor {
     const servedMs = this.#servingSinceMs === null ? 0 : clock.nowMs() - this.#servingSinceMs;
     this.#cancelReadiness();
     this.#child = null;
+    this.#hasOtherServer = false;
     this.#adopted = false;
     this.#paused = false;
     this.#startedAtMs = null;
@@ -461,7 +439,6 @@ export class NodeSupervisor {
       return;
     }
     if (exit.signal !== null) removeSocketOfKilledNode(paths.controlDir);
-    if (cause === 'relaunch') return;
     this.#lastExit = { ...exit, cause, atMs: wallClockMs(), reason: '' };
     const isDiskFull = cause === 'crash' && (await this.#options.isDiskFull(paths.nodeDir));
     if (cause === 'crash') {
@@ -491,8 +468,7 @@ export class NodeSupervisor {
 
   /** The exit code of an etcd binary is inconclusive, because a Go panic also exits with 2. */
   #isConfigurationError(exit: ChildExit): boolean {
-    const isEtcd = this.#options.cluster().engine.kind === 'binary';
-    return !isEtcd && exit.code === CONFIGURATION_EXIT_CODE;
+    return !this.#isEtcd && exit.code === CONFIGURATION_EXIT_CODE;
   }
 
   async #explain({ signal }: ChildExit): ReturnType<typeof explainExit> {

@@ -1,107 +1,93 @@
-// @module-tag integration
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { createServer as createHttpServer, type RequestListener } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
-import { createServer, type Socket } from 'node:net';
-import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { certificateFiles, issueCertificates } from './certificates.ts';
-import { PID_FILE } from './layout.ts';
-import { identifyServer, memberIdOnPort } from './server-identity.ts';
+import { createServer } from 'node:net';
+import { expect, it } from 'vitest';
+import { type CertificateFiles, certificateFiles, issueCertificates } from './certificates.ts';
+import { composeDefinition } from './definition.ts';
+import { nodePaths } from './layout.ts';
+import { nodeArgs } from './node-args.ts';
+import { identifyServer, newOrigin } from './server-identity.ts';
+import { likeEtcd, listen } from './testing/fake-etcd.ts';
 import { tempDir } from './testing/fixtures.ts';
-import { idleNode, listen, servePage, TOKEN } from './testing/starting-node.ts';
 
-const isLinux = process.platform === 'linux';
+const ORIGIN = newOrigin();
+const COMMAND = ['etcd', '--name', 'n1', '--cors', ORIGIN];
+const EARLIER_ORIGIN = newOrigin();
+const NEVER = new AbortController().signal;
 
-/** Like etcd without a quorum, this server accepts connections and never responds. */
-const serveNothing = () => listen(createServer((socket) => socket.on('error', () => {}).resume()));
+const echoEveryOrigin: RequestListener = ({ headers }, response) =>
+  response.setHeader('access-control-allow-origin', headers.origin ?? '').end();
 
-/** Like a secured etcd, this server requires a certificate from its own CA. */
-async function serveTls(page = '') {
-  const dir = await tempDir();
-  await issueCertificates('dev', dir, undefined);
-  const tls = certificateFiles(dir);
-  const pem = readFileSync(tls.node);
-  const options = { key: pem, cert: pem, ca: readFileSync(tls.ca), requestCert: true };
-  const server = createTlsServer(options, (_, response) => response.end(page));
-  return { ...(await listen(server)), tls };
+function identify(port: number, tls: CertificateFiles | null = null, signal = NEVER) {
+  return identifyServer({ port, command: COMMAND, tls }, signal);
 }
 
-it('reads the member ID of a secured node', async () => {
-  const { port, tls } = await serveTls('etcd_server_id{server_id="7a"} 1');
-  expect(await memberIdOnPort({ ...(await idleNode(port)), tls })).toBe('7a');
+async function newCertificates(): Promise<CertificateFiles> {
+  const dir = await tempDir();
+  await issueCertificates('dev', dir, undefined);
+  return certificateFiles(dir);
+}
+
+it.each([
+  ['echoes the origin', 'own', likeEtcd([ORIGIN])],
+  ['allows every origin, and has the arguments', 'own', likeEtcd(['*'], COMMAND)],
+  ['allows other origins, and has the arguments', 'own', likeEtcd(['http://a:1'], COMMAND)],
+  ['allows every origin', 'other', likeEtcd(['*'], ['etcd', '--name', 'n1'])],
+  ['has the origin of an earlier launch', 'other', likeEtcd([EARLIER_ORIGIN], [EARLIER_ORIGIN])],
+  ['echoes every origin', 'other', echoEveryOrigin],
+])('a server that %s is identified as %s', async (_, server, respond) => {
+  const { port } = await listen(createHttpServer(respond));
+  expect(await identify(port)).toBe(server);
 });
 
-it('finds no server on a closed port, even after the report', async () => {
-  const { port, close } = await servePage('');
+it('accepts no server for a node that has not been launched', async () => {
+  const { port } = await listen(createHttpServer(likeEtcd([ORIGIN], COMMAND)));
+  expect(await identifyServer({ port, command: [], tls: null }, NEVER)).toBe('other');
+});
+
+it('rejects a server that does not speak HTTP', async () => {
+  const { port } = await listen(createServer((socket) => socket.resume().write('SSH-2.0\r\n\r\n')));
+  expect(await identify(port)).toBe('other');
+});
+
+it('finds no server behind a port forwarder without a target, or on a closed port', async () => {
+  const { port, close } = await listen(createServer((socket) => socket.destroy()));
+  expect(await identify(port)).toBe('none');
   await close();
-  expect(await identifyServer(await idleNode(port), false)).toBe('none');
+  expect(await identify(port)).toBe('none');
 });
 
-describe.runIf(isLinux)('a server of another process', () => {
-  it.each([
-    ["the cluster's token", `{"cmdline":["etcd","--initial-cluster-token","${TOKEN}"]}`, 'own'],
-    ["the node's member ID", 'etcd_server_id{server_id="8e9e05c52164694d"} 1', 'own'],
-    ['another token', '{"cmdline":["etcd","--initial-cluster-token=shop-77"]}', 'outside'],
-    ['another member ID', 'etcd_server_id{server_id="91bc3c398fb3c146"} 1', 'outside'],
-    ["only the node's name", '{"cmdline":["etcd","--name","n1"]}', 'outside'],
-  ])('is judged by a page that shows %s, unless the report is missing', async (_, page, server) => {
-    const node = await idleNode((await servePage(page)).port);
-    expect(await identifyServer(node, false)).toBe(server);
-    expect(await identifyServer(node, true)).toBe('outside');
-  });
-
-  it.each([
-    ['an initial member', [0x8e9e05c52164694dn, 7n], 'own'],
-    ['only strangers', [5n, 7n], 'outside'],
-    ['an initial member, but not the server', [0x8e9e05c52164694dn, 77n], 'outside'],
-  ])('is judged by the list of members if its peer port lists %s', async (_, ids, server) => {
-    const node = await idleNode((await servePage('etcd_server_id{server_id="7"} 1')).port);
-    const peer = await servePage(`[${ids.map((id) => `{"id":${id},"name":"n"}`)}]`);
-    expect(await identifyServer({ ...node, peerPort: peer.port }, false)).toBe(server);
-  });
-
-  it.each([
-    ['without TLS', servePage],
-    ['with TLS', serveTls],
-  ])('is outside if it is a copy of the node in another data folder, %s', async (_, serve) => {
-    const copy = join(await tempDir(), 'nodes', 'n1');
-    mkdirSync(copy, { recursive: true });
-    const cmdline = ['etcd', '--data-dir', join(copy, 'data'), '--initial-cluster-token', TOKEN];
-    const { port, tls } = { tls: null, ...(await serve(JSON.stringify({ cmdline }))) };
-    const node = { ...(await idleNode(port)), tls };
-    expect(await identifyServer(node, false)).toBe('own');
-    writeFileSync(join(copy, PID_FILE), '');
-    expect(await identifyServer(node, false)).toBe('outside');
-  });
-
-  it('is outside if it responds in another protocol', async () => {
-    const respond = (socket: Socket) =>
-      socket
-        .on('error', () => {})
-        .resume()
-        .end('\0\0\0\x04');
-    const { port } = await listen(createServer(respond));
-    expect(await identifyServer(await idleNode(port), false)).toBe('outside');
-  });
-
-  it("is the node only if its certificate is from the cluster's CA", async () => {
-    const [own, other] = [await serveTls(), await serveTls()];
-    const node = { ...(await idleNode(own.port)), tls: own.tls };
-    expect(await identifyServer(node, false)).toBe('own');
-    expect(await identifyServer({ ...node, port: other.port }, false)).toBe('outside');
-  });
-
-  it.each([
-    ['has no quorum', serveNothing],
-    ['forwards to a closed port', () => listen(createServer((socket) => socket.destroy()))],
-  ])('is awaited while it %s, with and without TLS', async (_, serve) => {
-    const [node, { tls }] = [await idleNode((await serve()).port), await serveTls()];
-    const servers = [node, { ...node, tls }].map((one) => identifyServer(one, false));
-    expect(await Promise.all(servers)).toEqual(['none', 'none']);
-  });
+it('waits for a server that does not respond, and then reports it as silent', async () => {
+  const wait = new AbortController();
+  const { port } = await listen(createHttpServer(() => wait.abort()));
+  expect(await identify(port, null, wait.signal)).toBe('silent');
 });
 
-it.runIf(isLinux)("needs no sign from a server that the node's process runs", async () => {
-  const node = await idleNode((await servePage('')).port);
-  expect(await identifyServer({ ...node, pid: process.pid }, false)).toBe('own');
+it("requires both the origin and the cluster's certificate from a secured node", async () => {
+  const [own, foreign] = [await newCertificates(), await newCertificates()];
+  const serve = async ({ node, ca }: CertificateFiles, origin: string) => {
+    const pem = readFileSync(node);
+    const options = { key: pem, cert: pem, ca: readFileSync(ca), requestCert: true };
+    return (await listen(createTlsServer(options, likeEtcd([origin])))).port;
+  };
+  const plain = await listen(createHttpServer(likeEtcd([ORIGIN])));
+  expect(await identify(await serve(own, ORIGIN), own)).toBe('own');
+  expect(await identify(await serve(own, EARLIER_ORIGIN), own)).toBe('other');
+  expect(await identify(await serve(foreign, ORIGIN), own)).toBe('other');
+  expect(await identify(plain.port, own)).toBe('other');
+});
+
+it("gives each launch of etcd a new origin, and adds it to a user's list", () => {
+  const engine = { kind: 'binary', path: '/bin/etcd' } as const;
+  const cluster = composeDefinition({ id: 'x', name: 'x', nodes: 1, basePort: 20_000, engine });
+  const [node = expect.unreachable()] = cluster.nodes;
+  const launch = (flag: string) => {
+    const args = nodeArgs({ ...cluster, flags: [flag] }, node, nodePaths('/c', node));
+    return { origin: args[args.indexOf('--cors') + 1], last: args.at(-1) };
+  };
+  const [listed, open] = [launch('--cors=http://a:1'), launch('--cors=*')];
+  expect(listed.last).toBe(`--cors=http://a:1,${listed.origin}`);
+  expect(open.last).toBe('--cors=*');
+  expect(open.origin).not.toBe(listed.origin);
 });

@@ -1,16 +1,16 @@
-/** Clusters on an etcd binary that is a wrapper script: one that starts etcd late, and some that hide it. */
+/** Clusters on an etcd binary, which may be a wrapper script, beside other servers that take their ports. */
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { cp, rm, writeFile } from 'node:fs/promises';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { FAILURES } from '#contract/raft/failures.ts';
 import { probePort } from '#supervisor/ports/ports.ts';
-import { REPORT_DUE_MS } from '#supervisor/readiness.ts';
-import { etcdVersions } from '#test/support/etcd-versions.mjs';
+import { etcdVersions } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
-import { findProgram } from '#test/support/programs/find.mjs';
+import { findProgram, programPath } from '#test/support/programs/find.ts';
 import { url } from '#test/support/tools.ts';
 import { requireBuild } from './raftdeck.ts';
 import { workspace } from './reset/workspace.ts';
@@ -18,74 +18,23 @@ import { workspace } from './reset/workspace.ts';
 beforeAll(requireBuild);
 
 const ETCD = findProgram('etcd');
-const PORT_IN_USE = { code: 1, stderr: expect.stringContaining('in use') };
-const SLOW_TO_STOP = `trap 'touch "$0.stopping"; sleep 2; exit' TERM`;
+const OLDEST_AND_NEWEST = etcdVersions().filter((_, i, all) => i === 0 || i === all.length - 1);
+const OTHER_SERVER = 'was not started with the arguments of node n1';
+const ADVICE = 'add it as a connection';
+const REFUSED = { code: 1, stderr: expect.stringMatching(`${OTHER_SERVER}[^]*${ADVICE}`) };
+/** Half of the time for which a command waits for a leader. */
+const REFUSAL_MS = 30_000;
 
-/** Returns a workspace whose ./etcd waits before it starts a node, for as long as the file `hold` exists. */
-async function withSlowEtcd(etcd: string | undefined, trap = '') {
-  const space = await workspace();
-  const [hold, held] = [join(space.dir, 'hold'), join(space.dir, 'held')];
-  const wait = `while [ -e '${hold}' ]; do echo $$ > '${held}'; sleep 0.05; done`;
-  const script = `#!/bin/sh\n${trap}\ncase "$*" in *--name*) ${wait};; esac\nexec '${etcd}' "$@"\n`;
-  await writeFile(join(space.dir, 'etcd'), script, { mode: 0o755 });
-
-  /** Starts a command, and waits until its etcd is held. */
-  const runHeld = async (line: string) => {
-    await writeFile(hold, '');
-    const slow = space.start(line);
-    await until('etcd is held', () => existsSync(held));
-    return slow;
-  };
-  /** Starts a command, and lets another cluster take the port while etcd is held. */
-  const takePort = async (line: string, otherEngine = 'bundled') => {
-    const slow = await runHeld(line);
-    const other = space.start(
-      `up --json --nodes 1 --data-dir other --port ${space.port} --engine ${otherEngine}`,
-    );
-    await other.firstLine();
-    const stopOther = async () => {
-      other.process.kill('SIGTERM');
-      await other.exit;
-    };
-    return { exit: slow.exit, interrupt: () => slow.process.kill('SIGINT'), stopOther };
-  };
-  const create = `clusters create shop --nodes 1 --port ${space.port} --engine ./etcd`;
-  return { ...space, create, runHeld, takePort, release: () => rm(hold) };
-}
-
-describe.each(etcdVersions())('etcd $version', inFull, ({ path }) => {
-  it('is not mistaken for the server that takes its port after a kill', async () => {
-    const { ok, fails, folder, create, takePort, release } = await withSlowEtcd(path);
-    await ok(create);
-    await ok('nodes kill shop n1');
-    // Without this file, every start would be a second late.
-    expect(existsSync(join(folder, 'nodes/n1/data/member/wal/0.tmp'))).toBe(true);
-    const { exit, stopOther } = await takePort('clusters start shop');
-    await fails('keys put /mode misdirected --cluster shop', 'connection refused');
-    await release();
-    expect(await exit).toMatchObject(PORT_IN_USE);
-    await stopOther();
-  });
-
-  it('writes to its database at a start without a quorum, which shows an etcd whose log is elsewhere', async () => {
-    const { ok, dir, folder, port } = await workspace();
-    const script = `#!/bin/sh\nexec '${path}' "$@" --wal-dir "$0-$2"\n`;
-    await writeFile(join(dir, 'etcd'), script, { mode: 0o755 });
-    await ok(`clusters create shop --nodes 3 --port ${port} --engine ./etcd`);
-    await ok('clusters stop shop');
-    const modifiedMs = () => statSync(join(folder, 'nodes/n1/data/member/snap/db')).mtimeMs;
-    const beforeMs = modifiedMs();
-    await ok('nodes start shop n1');
-    try {
-      await until('the database is modified', () => modifiedMs() !== beforeMs);
-    } finally {
-      await ok('clusters stop shop');
-    }
-  });
-});
+/** Waits for as long as the file `etcd.hold` exists. */
+const SLOW = `while [ -e "$0.hold" ]; do touch "$0.held"; sleep 0.05; done
+exec "$ETCD" "$@"`;
+/** Stays alive after its etcd has exited. */
+const OUTLIVING = `"$ETCD" "$@" &
+echo $! > "$0.pid"
+while sleep 0.1; do :; done`;
 
 /** Starts etcd in another session, on another port and in another folder, and forwards the node's port to it. */
-const HIDING_WRAPPER = `#!${process.execPath}
+const forwardingWrapper = (etcd: string) => `#!${process.execPath}
 const { spawn } = require('node:child_process');
 const net = require('node:net');
 const args = process.argv.slice(2);
@@ -100,168 +49,244 @@ if (args.includes('--name')) {
     for (const end of [client, server]) end.on('error', () => client.destroy());
   }).listen(port, '127.0.0.1');
 }
-const etcd = spawn(${JSON.stringify(ETCD)}, args, { detached: true, stdio: 'inherit' });
+const etcd = spawn(${JSON.stringify(etcd)}, args, { detached: true, stdio: 'inherit' });
 etcd.on('exit', (code) => process.exit(code ?? 1));
 process.on('SIGTERM', () => etcd.kill());
 `;
 
-/** Runs etcd silently, with another token and another data folder. With `isService`, etcd is not its descendant. */
-function anonymousWrapper(isService: boolean): string {
-  const run = `'${ETCD}' $(echo "$@" | sed 's/-token [^ ]*/-token own/; s/--data-dir [^ ]*//') --data-dir "$0-$2" >/dev/null 2>&1`;
-  const service = `pid=$(setsid ${run} & echo $!)
-trap 'kill $pid; exit' TERM
-while sleep 0.1; do :; done`;
-  return `#!/bin/sh
-case "$*" in *--name*) echo "$2" >> "$0.launches";; *) exec '${ETCD}' "$@";; esac
-${isService ? service : `exec ${run}`}
+/** Passes the arguments on as variables, so that etcd's command line has none of them. */
+const variablesWrapper = (etcd: string) => `#!${process.execPath}
+const line = process.argv.slice(2).join('\\0');
+const env = {};
+for (const [, name, value] of line.matchAll(/--([\\w-]+)[=\\0]([^\\0]*)/g)) {
+  env['ETCD_' + name.toUpperCase().replaceAll('-', '_')] = value;
+}
+const args = line.includes('--name') ? [] : process.argv.slice(2);
+process.execve(${JSON.stringify(etcd)}, ['etcd', ...args], env);
 `;
+
+/** Returns a script that starts a node with `body`, and runs etcd directly for other uses, such as --version. */
+function shellWrapper(etcd: string, body = 'exec "$ETCD" "$@"'): string {
+  return `#!/bin/sh\nETCD='${etcd}'\ncase "$*" in *--name*) ;; *) exec "$ETCD" "$@";; esac\n${body}\n`;
 }
 
-async function withAnonymousEtcd(isService: boolean) {
+/** Returns a workspace in which ./etcd is this script. */
+async function withWrapper(script: string) {
   const space = await workspace();
-  await writeFile(join(space.dir, 'etcd'), anonymousWrapper(isService), { mode: 0o755 });
-  const launches = () => readFileSync(join(space.dir, 'etcd.launches'), 'utf8').trim().split('\n');
-  return { ...space, launches };
+  const wrapper = join(space.dir, 'etcd');
+  await writeFile(wrapper, script, { mode: 0o755 });
+  const options = `--port ${space.port} --engine ./etcd`;
+  /** Starts a command, and waits until the slow wrapper holds its etcd back. */
+  const runHeld = async (line: string) => {
+    await writeFile(`${wrapper}.hold`, '');
+    const { exit } = space.start(line);
+    await until('etcd is held', () => existsSync(`${wrapper}.held`));
+    return { exit };
+  };
+  const expectUsable = async () => {
+    await space.ok('keys put /mode own --cluster shop');
+    expect(await space.mode()).toBe('own');
+  };
+  const create = `clusters create shop --nodes 1 ${options}`;
+  const release = () => rm(`${wrapper}.hold`);
+  return { ...space, wrapper, options, create, runHeld, release, expectUsable };
 }
+
+type Space = Awaited<ReturnType<typeof withWrapper>>;
+
+/** Returns the flags of an etcd that is started by hand on the node's client port, with the data in `./other`. */
+function otherFlags({ dir, port }: Pick<Space, 'dir' | 'port'>): string[] {
+  const [client, peer] = [url(port), url(port + 1)];
+  return [
+    ...[
+      '--data-dir',
+      join(dir, 'other'),
+      '--listen-client-urls',
+      client,
+      '--advertise-client-urls',
+      client,
+    ],
+    ...[
+      '--listen-peer-urls',
+      peer,
+      '--initial-advertise-peer-urls',
+      peer,
+      '--initial-cluster',
+      `default=${peer}`,
+    ],
+  ];
+}
+
+/** Starts such an etcd, and returns a function that kills it. */
+async function startOther(etcd: string, space: Space): Promise<() => Promise<unknown>> {
+  const other = spawn(etcd, otherFlags(space), { stdio: 'ignore' });
+  onTestFinished(() => void other.kill('SIGKILL'));
+  await until('the other etcd serves', () =>
+    fetch(`${url(space.port)}/version`).catch(() => false),
+  );
+  return () => Promise.all([once(other, 'exit'), other.kill('SIGKILL')]);
+}
+
+/** Tries every route by which a command writes to the cluster. */
+async function expectNoWrite({ fails, mode, port }: Space): Promise<void> {
+  await fails('keys put /mode misdirected --cluster shop', OTHER_SERVER);
+  await fails('keys put /mode misdirected --cluster shop --user root:secret', OTHER_SERVER);
+  await fails(
+    `exec --cluster shop -- ${programPath('etcdctl')} put /mode misdirected`,
+    OTHER_SERVER,
+  );
+  expect(await mode(`--endpoints 127.0.0.1:${port}`)).not.toBe('misdirected');
+}
+
+describe.each(OLDEST_AND_NEWEST)('etcd $version', inFull, ({ path = '', version }) => {
+  it('is usable after a restart with data, with an added member, and once it is secured', async () => {
+    const { ok, mode, create, expectUsable } = await withWrapper(shellWrapper(path));
+    await ok(create);
+    await expectUsable();
+    await ok('clusters stop shop');
+    await ok('clusters start shop');
+    await ok('members add --cluster shop');
+    await ok('clusters secure shop --yes');
+    const read = await ok(`exec --cluster shop --node n2 -- ${programPath('etcdctl')} get /mode`);
+    expect([await mode(), read.stdout]).toEqual(['own', '/mode\nown\n']);
+    await ok('clusters stop shop');
+  });
+
+  it('shows as running if it starts without a quorum, and is usable once it has one', async () => {
+    const { ok, start, fails, options, expectUsable } = await withWrapper(shellWrapper(path));
+    await ok(`clusters create shop --nodes 3 --no-start ${options}`);
+    await ok('nodes start shop n1');
+    const state = async () =>
+      JSON.parse((await start('clusters status shop --json').exit).stdout).nodes[0].state;
+    await until('the node is running', async () => (await state()) === 'running');
+    await fails('exec --cluster shop -- true', 'is not responding');
+    await ok('clusters start shop');
+    await expectUsable();
+    await ok('clusters stop shop');
+  });
+
+  it('is usable after the recovery from a lost quorum', async () => {
+    const { ok, options, expectUsable } = await withWrapper(shellWrapper(path));
+    await ok(`clusters create shop --nodes 2 ${options}`);
+    await ok('nodes kill shop n2');
+    await ok('clusters recover shop --node n1 --yes');
+    await expectUsable();
+    await ok('clusters stop shop');
+  });
+
+  it.each([
+    ['forwards its port and moves its data', forwardingWrapper],
+    ['turns its arguments into variables', variablesWrapper],
+  ])('is usable behind a wrapper that %s', async (_, wrapperOf) => {
+    const { ok, create, expectUsable } = await withWrapper(wrapperOf(path));
+    await ok(create);
+    await expectUsable().finally(() => ok('clusters stop shop'));
+  });
+
+  it.each(['http://localhost:3000', '*'])("is usable with a user's --cors=%s", async (origin) => {
+    const { ok, port, create, expectUsable } = await withWrapper(shellWrapper(path));
+    await ok(`${create} --node-flag cors=${origin}`);
+    await expectUsable();
+    const { headers } = await fetch(`${url(port)}/version`, { headers: { origin } });
+    expect(headers.get('access-control-allow-origin')).toBe(origin);
+    await ok('clusters stop shop');
+  });
+
+  it('is usable if 0.12.0 has left it running with its constant origin', async () => {
+    const asReleased = `exec "$ETCD" $(echo "$@" | sed 's|//[^ ]*[.]invalid|//none.invalid|')`;
+    const { ok, folder, create, expectUsable } = await withWrapper(shellWrapper(path, asReleased));
+    await ok(`${create} --no-start`);
+    await ok('nodes start shop n1');
+    const pidFile = join(folder, 'nodes/n1/node.pid');
+    await writeFile(
+      pidFile,
+      (await readFile(pidFile, 'utf8')).replace(/[\w-]+\.invalid/, 'none.invalid'),
+    );
+    await ok('clusters start shop');
+    await expectUsable();
+    await ok('clusters stop shop');
+  });
+
+  it.each(['another etcd', 'a copy of its data'])(
+    'sends no write to %s that takes the port of a slow wrapper',
+    async (kind) => {
+      const space = await withWrapper(shellWrapper(path, SLOW));
+      const { ok, dir, folder, create, runHeld, release, expectUsable } = space;
+      await ok(create);
+      await ok('clusters stop shop');
+      if (kind !== 'another etcd')
+        await cp(join(folder, 'nodes/n1/data'), join(dir, 'other'), { recursive: true });
+      const { exit } = await runHeld('clusters start shop');
+      const killOther = await startOther(path, space);
+      expect(await exit).toMatchObject(REFUSED);
+      await expectNoWrite(space);
+      await killOther();
+      await release();
+      await ok('clusters start shop');
+      await expectUsable();
+      await ok('clusters stop shop');
+    },
+  );
+
+  it('sends no write to the etcd that takes the port after its own has exited, while the app is open', async () => {
+    const space = await withWrapper(shellWrapper(path, OUTLIVING));
+    const { ok, start, port, wrapper, create, expectUsable } = space;
+    await ok(create);
+    const app = start('serve --no-open');
+    await app.firstLine();
+    await expectUsable();
+    process.kill(Number(await readFile(`${wrapper}.pid`, 'utf8')), 'SIGKILL');
+    await until('the port is free', async () => (await probePort(port)) === null);
+    await startOther(path, space);
+    await expectNoWrite(space);
+    app.process.kill('SIGTERM');
+    await app.exit;
+  });
+
+  it('is refused within seconds if its wrapper ignores the arguments, and works as a connection', async () => {
+    const space = await withWrapper('');
+    const { ok, start, mode, port, wrapper, options, create } = space;
+    await writeFile(wrapper, shellWrapper(path, `exec "$ETCD" ${otherFlags(space).join(' ')}`));
+    for (const line of [`up --nodes 1 --data-dir up ${options}`, create]) {
+      const startedAtMs = performance.now();
+      expect(await start(line).exit).toMatchObject(REFUSED);
+      expect(performance.now() - startedAtMs).toBeLessThan(REFUSAL_MS);
+    }
+    await expectNoWrite(space);
+    await ok(`connections add service --endpoints ${url(port)}`);
+    await ok('keys put /mode remote --cluster service');
+    expect(await mode('--cluster service')).toBe('remote');
+    await ok('clusters stop shop');
+  });
+
+  it.skipIf(version.startsWith('3.4'))(
+    'is refused if its wrapper moves HTTP to another port',
+    async () => {
+      const { ok, start, port, wrapper, create } = await withWrapper('');
+      await writeFile(
+        wrapper,
+        shellWrapper(path, `exec "$ETCD" "$@" --listen-client-http-urls ${url(port + 1)}`),
+      );
+      expect(await start(create).exit).toMatchObject(REFUSED);
+      await ok('clusters stop shop');
+    },
+  );
+});
 
 describe.skipIf(!ETCD)('an etcd binary', inFull, () => {
-  it.each(['bundled', ETCD])('is not mistaken for a cluster of %s', async (engine) => {
-    const { create, takePort, release } = await withSlowEtcd(ETCD);
-    const { exit, stopOther } = await takePort(create, engine);
-    await release();
-    expect(await exit).toMatchObject(PORT_IN_USE);
-    await stopOther();
-  });
-
-  it.runIf(process.platform === 'linux').each(['clusters create shop', 'up'])(
-    'fails %s if another server has its port for the entire wait',
-    async (command) => {
-      const { takePort, release, port, start } = await withSlowEtcd(ETCD);
-      const line = `${command} --nodes 1 --port ${port} --engine ./etcd`;
-      const { exit, stopOther } = await takePort(line, ETCD);
-      const result = await exit;
-      await start('clusters stop shop').exit;
-      await Promise.all([release(), stopOther()]);
-      expect(result).toMatchObject(PORT_IN_USE);
-    },
-  );
-
-  it.runIf(process.platform === 'linux')(
-    'keeps starting after Ctrl-C during the restart that identifies the server on its port',
-    async () => {
-      const { ok, dir, port, create, takePort, release } = await withSlowEtcd(ETCD, SLOW_TO_STOP);
-      const { exit, interrupt, stopOther } = await takePort(create, ETCD);
-      await until('the wrapper is stopping', () => existsSync(join(dir, 'etcd.stopping')), 120_000);
-      interrupt();
-      expect(await exit).toMatchObject({
-        signal: 'SIGINT',
-        stderr: expect.stringContaining('Finishing the restart'),
-      });
-      await stopOther();
-      await release();
-      try {
-        await until('etcd serves', () => fetch(`${url(port)}/version`).catch(() => false));
-        await ok('keys put /mode own --cluster shop');
-      } finally {
-        await ok('clusters stop shop');
-      }
-    },
-  );
-
-  it('is not mistaken for a copy of its data that is started by hand', async () => {
-    const { ok, fails, dir, folder, port, create, runHeld, release } = await withSlowEtcd(ETCD);
-    await ok(create);
-    await ok('clusters stop shop');
-    await cp(join(folder, 'nodes/n1/data'), join(dir, 'copy'), { recursive: true });
-    const slow = await runHeld('clusters start shop');
-    const [client, peer] = [url(port), url(port + 1)];
-    const flags = `--listen-client-urls ${client} --advertise-client-urls ${client} --listen-peer-urls ${peer}`;
-    const copy = spawn(ETCD ?? '', ['--data-dir', join(dir, 'copy'), ...flags.split(' ')], {
-      stdio: 'ignore',
-    });
-    onTestFinished(() => void copy.kill('SIGKILL'));
-    await until('the copy serves', () => fetch(`${client}/version`).catch(() => false));
-    await fails('keys put /mode misdirected --cluster shop', 'connection refused');
-    await release();
-    expect(await slow.exit).toMatchObject(PORT_IN_USE);
-  });
-
-  it('sends no write to the server that takes its port after nodes start has exited', async () => {
-    const { ok, fails, mode, port, create, takePort, release } = await withSlowEtcd(ETCD);
-    await ok(create);
-    await ok('nodes stop shop n1');
-    const { exit, stopOther } = await takePort('nodes start shop n1', ETCD);
-    await exit;
-    const overdueAtMs = performance.now() + REPORT_DUE_MS;
-    await until('the report is overdue', () => performance.now() > overdueAtMs);
-    await fails('keys put /mode misdirected --cluster shop', 'connection refused');
-    expect(await mode(`--endpoints 127.0.0.1:${port}`)).toBe('');
-    await stopOther();
-    await release();
-    await ok('clusters start shop');
-    await ok('keys put /mode own --cluster shop');
-  });
-
-  it('is not mistaken for a member of the same name that has no quorum yet', async () => {
-    const { ok, start, mode, port, create, runHeld, release } = await withSlowEtcd(ETCD);
-    const inOther = (line: string) => ok(`${line} --data-dir other`);
-    await inOther(`clusters create other --no-start --port ${port} --engine ${ETCD}`);
-    const slow = await runHeld(create);
-    try {
-      await inOther('nodes start other n1');
-      await inOther('clusters start other');
-      await start('keys put /mode misdirected --cluster shop').exit;
-      await release();
-      expect(await slow.exit).toMatchObject(PORT_IN_USE);
-      expect(await mode(`--endpoints 127.0.0.1:${port}`)).toBe('');
-    } finally {
-      await inOther('clusters stop other');
-    }
-  });
-
-  it('starts with one launch if its wrapper replaces the token and the data folder', async () => {
-    const { port, ok, launches } = await withAnonymousEtcd(false);
-    await ok(`clusters create shop --nodes 1 --port ${port} --engine ./etcd`);
-    await ok('clusters stop shop');
-    expect(launches()).toEqual(['n1']);
-  });
-
-  it.runIf(process.platform === 'linux')(
-    'starts such nodes as services, and restarts them only the first time',
-    async () => {
-      const count = 3;
-      const { port, ok, mode, launches } = await withAnonymousEtcd(true);
-      const created = await ok(
-        `clusters create shop --nodes ${count} --port ${port} --engine ./etcd`,
-      );
-      try {
-        expect(created.stdout).toContain(`healthy, ${count} of ${count} nodes up`);
-        expect(launches()).toHaveLength(3 * count);
-        await ok('keys put /mode service --cluster shop');
-        await ok('nodes stop shop n1');
-        await until('the service has stopped', async () => (await probePort(port)) === null);
-        await ok('nodes start shop n1');
-        await until('the key is served', async () => (await mode()) === 'service');
-        await ok('clusters start shop');
-        expect(launches()).toHaveLength(3 * count + 1);
-      } finally {
-        await ok('clusters stop shop');
-      }
-    },
-  );
-
-  it('starts behind a forwarded port, with its data in another folder', async () => {
-    const { dir, port, ok, mode } = await workspace();
-    await writeFile(join(dir, 'etcd'), HIDING_WRAPPER, { mode: 0o755 });
-    await ok(`clusters create shop --nodes 1 --port ${port} --engine ./etcd`);
-    try {
-      await ok('keys put /mode forwarded --cluster shop');
-      expect(await mode()).toBe('forwarded');
-      expect(JSON.parse((await ok('clusters status shop --json')).stdout).health).toBe('healthy');
-    } finally {
+  it.each(['bundled', ETCD])(
+    'is not mistaken for the first node of a cluster of %s',
+    async (engine) => {
+      const space = await withWrapper(shellWrapper(ETCD ?? '', SLOW));
+      const { ok, port, create, runHeld } = space;
+      const { exit } = await runHeld(create);
+      await ok(`clusters create other --data-dir other --port ${port} --engine ${engine}`);
+      expect(await exit).toMatchObject(REFUSED);
+      await expectNoWrite(space);
+      await ok('clusters stop other --data-dir other');
       await ok('clusters stop shop');
-    }
-  });
+    },
+  );
 
   it("gets an error that names Raftdeck's nodes for the features that need them", async () => {
     const { port, ok, fails } = await workspace();

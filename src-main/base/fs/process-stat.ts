@@ -76,15 +76,8 @@ export function startedWith(variable: string, group?: number): number[] {
   });
 }
 
-/** Returns whether a process group has a member that has not exited. Where /proc does not list them, zombies count. */
-export function isGroupRunning(group: number): boolean {
-  const stats = allPids().map(processStat);
-  const members = stats.filter((stat) => stat?.group === group);
-  return members.length === 0 ? isAlive(-group) : members.some((stat) => !stat?.isZombie);
-}
-
 /** Returns a process and, where /proc lists them, its descendants. */
-export function processTree(root: number): Set<number> {
+function processTree(root: number): Set<number> {
   const parents = allPids().map((pid) => ({ pid, parent: processStat(pid)?.parent }));
   const tree = new Set([root]);
   for (const member of tree) {

@@ -1,6 +1,6 @@
 /** Reads Linux's table of TCP sockets and finds the processes that hold them. */
 import { readdirSync, readlinkSync } from 'node:fs';
-import { readFile, readlink, stat } from 'node:fs/promises';
+import { readFile, readlink } from 'node:fs/promises';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
 /** The search is bounded, because a socket's owner is only informational. */
@@ -15,13 +15,6 @@ const TABLES = ['/proc/net/tcp', '/proc/net/tcp6'] as const;
 /** The states of tcp(7) as /proc/net/tcp prints them. */
 export const ESTABLISHED_STATE = '01';
 export const LISTEN_STATE = '0A';
-/** Finds the pid and the inode in a row of /proc/locks. The row of a waiting process has an arrow before the type. */
-const HELD_LOCK = /^\d+: FLOCK +\w+ +WRITE +(\d+) \w+:\w+:(\d+) /gm;
-
-export interface FileLock {
-  pid: number;
-  isOnFile: boolean;
-}
 
 let sliceEndMs = 0;
 
@@ -74,42 +67,6 @@ export async function heldSockets(pid: number, inodes: ReadonlySet<string>): Pro
     if (inode !== undefined && inodes.has(inode) && held.add(inode).size === inodes.size) break;
   }
   return [...held];
-}
-
-/** Returns a string that all paths of one file share, or null if the file is missing or hidden. */
-export function fileIdentity(path: string): Promise<string | null> {
-  return stat(path, { bigint: true }).then(
-    ({ dev, ino }) => `${dev}:${ino}`,
-    () => null,
-  );
-}
-
-/** Returns whether a process has this file open, under any path. */
-export async function hasOpen(pid: number, file: string): Promise<boolean> {
-  const wanted = await fileIdentity(file);
-  if (wanted === null) return false;
-  const open = namesIn(`/proc/${pid}/fd`).map((fd) => fileIdentity(`/proc/${pid}/fd/${fd}`));
-  return (await Promise.all(open)).includes(wanted);
-}
-
-/**
- * Returns the exclusive flock(2) locks, and whether each is on `file`. Returns null if that file or the list is missing.
- * Unlike open files, every user's locks are listed, but not those in a virtual machine or outside this PID namespace.
- */
-export async function listLocks(file: string): Promise<FileLock[] | null> {
-  try {
-    const { ino } = await stat(file, { bigint: true });
-    const rows = (await readFile('/proc/locks', 'utf8')).matchAll(HELD_LOCK);
-    // The device is ignored, because an overlay or a btrfs subvolume lists another one.
-    return [...rows].map(([, pid, inode]) => ({ pid: Number(pid), isOnFile: inode === `${ino}` }));
-  } catch {
-    return null;
-  }
-}
-
-/** Returns the paths of a process's open files. */
-export function openFilesOf(pid: number): string[] {
-  return namesIn(`/proc/${pid}/fd`).map((fd) => targetOf(`/proc/${pid}/fd/${fd}`));
 }
 
 export async function commandOf(pid: number): Promise<string> {

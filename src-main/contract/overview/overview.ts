@@ -73,8 +73,8 @@ export interface NodeView {
     lastExit: string | null;
     /** Set if the node's output shows a known cause of that exit. */
     exitCause?: Cause;
-    /** Set while a starting node may be restarted to find out whether the server on its port is its own. */
-    isIdentifying?: true;
+    /** Set while the server on a starting node's client port was not started with its arguments. */
+    hasOtherServer?: true;
   } | null;
 }
 

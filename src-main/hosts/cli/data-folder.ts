@@ -2,22 +2,17 @@
 
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import type { App, AppOptions } from '#services/app/app.ts';
+import type { AppOptions } from '#services/app/app.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
 import { type ContractClient, clientOf, limitClient } from '../control/client.ts';
 import { lineLogger } from '../security/logger.ts';
 import { connectToCurrentApp } from './app-version.ts';
 import type { Deadline } from './deadline.ts';
-import { finishBeforeSignalExit } from './shutdown.ts';
 
 /** A starting app or one other command releases the folder or accepts connections within this time. */
 const IN_USE_WAIT_MS = 10_000;
 const RETRY_MS = 100;
-/** If the restart has already finished, the command exits before the notice. */
-const RELAUNCH_NOTICE_MS = 500;
-const RELAUNCH_NOTICE =
-  'Finishing the restart of a node. Press Ctrl-C again to exit now, which may leave it stopped.\n';
 
 export interface DataFolderOptions
   extends Pick<AppOptions, 'protectedElsewhere' | 'operationsDir' | 'isShared'> {
@@ -95,7 +90,7 @@ async function open({
       const { createApp } = await import('#services/app/app.ts');
       const logger = lineLogger('error', (line) => process.stderr.write(line));
       const own = keepsSecrets === undefined ? {} : { keepsSecrets };
-      const app: App = await createApp({
+      const app = await createApp({
         dataDir,
         hostKind: 'cli',
         logger,
@@ -103,11 +98,6 @@ async function open({
         operationsDir,
         protectedElsewhere,
         ...own,
-        onRelaunch: () =>
-          finishBeforeSignalExit(() => {
-            setTimeout(() => process.stderr.write(RELAUNCH_NOTICE), RELAUNCH_NOTICE_MS).unref();
-            return app.close('leave');
-          }),
       });
       const client = clientOf(app);
       for (const deadline of deadlines) limitClient(client, deadline);

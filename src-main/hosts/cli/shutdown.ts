@@ -58,20 +58,6 @@ export class Shutdown implements Disposable {
   }
 }
 
-/**
- * From now on, a signal ends the process only after `finish`, or at the second signal. Does nothing if the command
- * handles signals itself.
- */
-export function finishBeforeSignalExit(finish: () => Promise<unknown>): void {
-  if (process.listenerCount('SIGINT') > 0) return;
-  const shutdown = new Shutdown();
-  void shutdown.requested.then(async (signal) => {
-    await Promise.race([Promise.allSettled([finish()]), shutdown.forced]);
-    process.removeAllListeners(signal);
-    raise(signal);
-  });
-}
-
 const exitActions = new Set<() => void>();
 
 /** Runs `act` just before the process exits, also if a signal without another handler ends it. */

@@ -57,12 +57,8 @@ export function reportListening(
 ): void {
   logger.info('serving clients', { urls: listenClientUrls });
   if (controlDir === undefined) return;
-  try {
-    writeFileSync(controlFiles(controlDir).listening, '', { mode: 0o600 });
-  } catch (error) {
-    // The supervisor probes the port of a node whose report is overdue.
-    logger.warn('cannot notify the supervisor', { reason: errorMessage(error) });
-  }
+  // A failed write ends the node, because the supervisor would never use it.
+  writeFileSync(controlFiles(controlDir).listening, '', { mode: 0o600 });
 }
 
 function serve(socket: Socket, token: string): void {

@@ -55,8 +55,6 @@ export interface AppOptions extends Pick<SecretsOptions, 'keepsSecrets' | 'keych
   clock?: Clock;
   /** Starts the nodes. Defaults to child processes. */
   launcher?: Launcher;
-  /** Called before a node is restarted to identify its server. From then on, an exit without `close` may leave it stopped. */
-  onRelaunch?: () => void;
   /** The engine of new local clusters. Defaults to the bundled node. */
   engine?: Engine;
   /** Opens a folder in the file manager. Absent without a desktop. */
@@ -123,7 +121,6 @@ export async function createApp(options: AppOptions): Promise<App> {
       workspace: await Workspace.open(dataDir, logger),
       protectedElsewhere: options.protectedElsewhere,
       operationsDir: options.operationsDir,
-      onRelaunch: options.onRelaunch,
       logger,
       times,
       ...(launcher === undefined ? {} : { launcher }),

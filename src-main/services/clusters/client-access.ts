@@ -9,6 +9,7 @@ import type { ClientAccess, ClientAccessItem } from '#contract/clusters/client-a
 import type { PemView, TlsFacts } from '#contract/clusters/summary.ts';
 import { featuresMessage } from '#messages/features.ts';
 import { parseEndpoint } from '#remote/endpoint.ts';
+import { ATTEMPT_TIMEOUT_MS } from '#remote/retry-policy.ts';
 import { Relay, type RelayIdentity } from '#remote/tunnels/relay.ts';
 import { MemberClient } from '../members/member-client.ts';
 import type { StreamSink } from '../session/stream.ts';
@@ -32,12 +33,13 @@ export async function narrowToMember(cluster: Cluster, name: string): Promise<Co
   return { ...settings, endpoints: [member.clientUrl] };
 }
 
-/** Throws FailedPrecondition if the certificates cannot be used, and the errors of a Kubernetes tunnel. */
+/** Throws FailedPrecondition if the certificates cannot be used, and the errors of a Kubernetes tunnel or a local node's port. */
 export async function openClientAccess(
   settings: ConnectionSettings,
   sink: StreamSink<ClientAccessItem>,
 ): Promise<Disposable> {
-  const { endpoints, access, tls, via } = settings;
+  const { access, tls, via } = settings;
+  const endpoints = await verifiedEndpoints(settings);
   await access.prepare();
   const usesTls = endpoints.some((url) => parseEndpoint(url).secure);
   // Loading the certificates reports their problems now, instead of as a failed handshake.
@@ -77,6 +79,17 @@ export async function openClientAccess(
     dispose();
     throw error;
   }
+}
+
+/** Leaves out the local nodes whose server is not verified, because the client cannot check that. Throws if none remains. */
+async function verifiedEndpoints({ endpoints, access }: ConnectionSettings): Promise<string[]> {
+  const signal = AbortSignal.timeout(ATTEMPT_TIMEOUT_MS);
+  const checks = await Promise.allSettled(
+    endpoints.map((url) => access.verifyServer?.(parseEndpoint(url), signal)),
+  );
+  const verified = endpoints.filter((_, i) => checks[i]?.status === 'fulfilled');
+  if (verified.length === 0 && checks[0]?.status === 'rejected') throw checks[0].reason;
+  return verified;
 }
 
 /** Returns null if etcdctl could not use the TLS settings: it needs unencrypted PEM files, and has no server name. */

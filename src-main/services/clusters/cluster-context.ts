@@ -20,8 +20,6 @@ export interface ClusterEnvironment {
   logger: Logger;
   times: Times;
   launcher?: Launcher;
-  /** See AppOptions. */
-  onRelaunch?: (() => void) | undefined;
   /** The engine of new local clusters. Defaults to the bundled node. */
   engine?: Engine;
   /** See AppOptions. */

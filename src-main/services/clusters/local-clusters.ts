@@ -305,7 +305,6 @@ export class LocalClusters {
     const temporary = supervisors.filter(({ definition }) => definition.throwAway === true);
     const stopping = nodes === 'stop' ? supervisors : temporary;
     const results = await Promise.allSettled(stopping.map(async (supervisor) => supervisor.stop()));
-    await Promise.allSettled(supervisors.map((supervisor) => supervisor.finishRelaunches()));
     for (const cluster of clusters) cluster.dispose();
     this.#context.clusters.clear();
     for (const result of results) if (result.status === 'rejected') throw result.reason;
@@ -426,7 +425,6 @@ export class LocalClusters {
       ...times,
       clusterDir: registry.clusterDir(definition.id),
       end: this.#closing.signal,
-      onRelaunch: this.#context.onRelaunch,
       databasePassword: () => profiles.databasePassword(definition.id),
       ...(launcher === undefined ? {} : { launcher }),
     });

@@ -134,7 +134,8 @@ export class MemberSampler implements Disposable {
       if (process === null) return facts;
       const isDown = process.pid === null || process.paused;
       // A refused connection is not an error while the process is starting.
-      const isStarting = process.state === 'starting' && response.status === null;
+      const isStarting =
+        process.state === 'starting' && !process.hasOtherServer && response.status === null;
       const local = { ...facts, clientUrl: process.clientUrl };
       if (isDown || isStarting) return { ...local, ...NO_RESPONSE, error: null };
       const isSilent = response.status === null && response.reach !== 'refuses';

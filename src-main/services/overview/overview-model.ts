@@ -267,7 +267,7 @@ export function toNodeView(
             nextRestartAtMs: process.nextRestartAtMs,
             lastExit: process.lastExit === null ? null : describeExit(process.lastExit),
             ...(process.lastExit?.knownCause && { exitCause: process.lastExit.knownCause }),
-            ...(process.isIdentifying && { isIdentifying: true }),
+            ...(process.hasOtherServer && { hasOtherServer: true }),
           },
   };
 }

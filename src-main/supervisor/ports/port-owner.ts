@@ -28,7 +28,7 @@ export async function findPortOwner(port: number): Promise<PortOwner | null> {
   return null;
 }
 
-export async function listeningSockets(port: number): Promise<Set<string>> {
+async function listeningSockets(port: number): Promise<Set<string>> {
   const isOnPort = ([, from, , state]: string[]) =>
     state === LISTEN_STATE && from?.endsWith(hexPort(port)) === true;
   return new Set((await socketRows()).filter(isOnPort).flatMap((columns) => columns[9] ?? []));

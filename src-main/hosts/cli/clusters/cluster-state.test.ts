@@ -72,25 +72,19 @@ it.each([
   },
 );
 
-it.each([
-  ['is being identified', [true, true, 'led'], 'n1'],
-  ['is only slow', [undefined, 'led'], 'dev has no leader'],
-  ['turns out to have lost its port', [true, true, undefined, 'led'], 'dev has no leader'],
-])(
-  'waits beyond the timeout only during an identification, if a node %s',
-  async (_, phases, outcome) => {
-    const cluster = { name: 'dev', kind: 'local', engine: 'binary', health: 'starting' };
-    const [atTimeout, ...later] = phases.map((phase) => {
-      const process =
-        phase === 'led' ? { state: 'running' } : { state: 'starting', isIdentifying: phase };
-      const leader = phase === 'led' ? 'n1' : null;
-      const nodes = [{ name: 'n1', process }];
-      return { cluster, leader, quorum: 1, nodes } as unknown as ClusterOverview;
-    });
-    const waitFor = vi
-      .fn()
-      .mockResolvedValueOnce(atTimeout)
-      .mockImplementation(async (holds) => later.find(holds));
-    expect(await leaderBy(waitFor, '').then(({ leader }) => leader, String)).toContain(outcome);
-  },
-);
+it("ends the wait for a leader as soon as another server responds on a node's port", async () => {
+  const cluster = { name: 'dev', kind: 'local', engine: 'binary', health: 'starting' };
+  const overviews = [undefined, true].map((hasOtherServer) => {
+    const process = { state: 'starting', hasOtherServer };
+    const nodes = [{ name: 'n1', clientUrl: 'http://127.0.0.1:7', process }];
+    return { cluster, leader: null, quorum: 1, nodes } as unknown as ClusterOverview;
+  });
+  const waitFor = vi.fn(
+    async (holds) => overviews.find(holds) ?? expect.unreachable('the wait timed out'),
+  );
+  await expect(leaderBy(waitFor, '')).rejects.toMatchObject({
+    code: 'PortInUse',
+    message: expect.stringContaining('not started with the arguments of node n1'),
+    hint: expect.stringContaining('connections add NAME --endpoints http://127.0.0.1:7'),
+  });
+});

@@ -6,6 +6,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import { describeOtherServer } from '#supervisor/node-state.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 
@@ -13,8 +14,6 @@ import { dataDirFlag, suggest } from '../suggested-command.ts';
 const RESPONSE_TIMEOUT_MS = 3_000;
 /** Three nodes elect a leader within a second or two, but replaying a large log takes longer. */
 const LEADER_WAIT_MS = 60_000;
-/** An identification stops and starts each node's service twice, and a start may take as long as the first wait. */
-const IDENTIFICATION_WAIT_MS = 300_000;
 
 /** Returns the overview once every running node has responded, or after a few seconds. */
 export function overviewOf(client: ContractClient, clusterId: string): Promise<ClusterOverview> {
@@ -138,22 +137,27 @@ function overviewWaiter(client: ContractClient, clusterId: string): WaitForOverv
   return (holds, withinMs) => overviewWhere(client, clusterId, withinMs, holds);
 }
 
-/** Waits for `holds` until the timeout, and longer while the nodes that do not run yet are all being identified. */
+/** Waits for `holds` until the timeout. Throws PortInUse as soon as another server responds on a node's port. */
 async function waitForNodes(
   waitFor: WaitForOverview,
   holds: (overview: ClusterOverview) => boolean,
 ): Promise<ClusterOverview> {
-  const isStuck = (now: ClusterOverview) =>
-    nodesIn(now, 'starting', 'backoff', 'crashed').some(({ process }) => !process?.isIdentifying);
-  const overview = await waitFor(holds, LEADER_WAIT_MS);
-  if (!overview.nodes.some(({ process }) => process?.isIdentifying)) return overview;
-  return waitFor((now) => holds(now) || isStuck(now), IDENTIFICATION_WAIT_MS);
+  const displacedIn = ({ nodes }: ClusterOverview) =>
+    nodes.find(({ process }) => process?.hasOtherServer);
+  const overview = await waitFor(
+    (now) => displacedIn(now) !== undefined || holds(now),
+    LEADER_WAIT_MS,
+  );
+  const displaced = displacedIn(overview);
+  if (displaced === undefined) return overview;
+  const { message, hint } = describeOtherServer(displaced);
+  throw new CodedError<ContractErrorCode>('PortInUse', message, { hint });
 }
 
 /**
  * Waits until the cluster serves requests, and a few seconds more for nodes that start late. Throws NoLeader after a
  * timeout (also if the database does not respond), or immediately if too many nodes have crashed for an election.
- * Only the timeout ends the wait while `isPremature`.
+ * Neither a leader nor a crash ends the wait while `isPremature`.
  */
 export async function leaderBy(
   waitFor: WaitForOverview,

@@ -8,12 +8,10 @@ import { LocalMembers } from '#services/overview/member-list.ts';
 import { localAccess, unlistedTraits } from '#services/shared/local-access.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { clientUrl } from '#supervisor/layout.ts';
-import { holdsPort } from '#supervisor/ports/holds-port.ts';
-import { checkPorts as requireFree } from '#supervisor/ports/ports.ts';
 import { leaderBy, type WaitForOverview } from './cluster-state.ts';
 
 /**
- * Throws NoLeader, also if `signal` aborts the wait. Throws PortInUse if a node has exited and another process has its
+ * Throws NoLeader, also if `signal` aborts the wait. Throws PortInUse if another process has a node's
  * port, even with a quorum, because its clients or peers would reach another server.
  */
 export async function waitForLeader(
@@ -57,25 +55,11 @@ export async function waitForLeader(
   };
   try {
     const hint = `the nodes' logs are in ${supervisor.clusterDir}/logs`;
-    return await leaderBy(waitFor, hint, isAnyStarting).finally(async () => {
-      if (!signal.aborted && !portLost.signal.aborted) await requireOwnPorts(supervisor);
-    });
+    return await leaderBy(waitFor, hint, isAnyStarting);
   } finally {
     changes.dispose();
     monitor.dispose();
     etcd.dispose();
-  }
-}
-
-/** Throws PortInUse if another process has the client port of a node that is still starting after the wait. */
-async function requireOwnPorts(supervisor: ClusterSupervisor): Promise<void> {
-  const { definition, nodes } = supervisor.snapshot();
-  for (const node of definition.nodes) {
-    const { state, pid, dataDir = '' } = nodes.find(({ name }) => name === node.name) ?? {};
-    if (state !== 'starting' || !pid) continue;
-    if ((await holdsPort({ pid, port: node.clientPort, dataDir })) !== false) continue;
-    // The node may already have bound its peer port.
-    await requireFree(definition, [node], [node.peerPort]);
   }
 }
 

@@ -33,8 +33,9 @@ export interface AccessRequest {
  * connection. Throws UsageError, Unauthenticated.
  */
 export async function separateAccess(request: AccessRequest): Promise<AccessInput | null> {
-  const { client, cluster, given, isOwn } = request;
+  const { client, given, isOwn } = request;
   const { user } = given;
+  const cluster = { ...request.cluster, endpoints: await usableEndpoints(request) };
   if (cluster.product !== undefined) return storeAccess(request);
   const access = await mergedAccess(client, cluster, given);
   if (request.skipsLoginTest && user !== undefined && !needsSavedSecret(access)) return access;
@@ -54,6 +55,23 @@ export async function separateAccess(request: AccessRequest): Promise<AccessInpu
     throw unknownPassword(cluster, 'other TLS settings than the saved ones also need --user');
   }
   return withoutSavedSecret(access, cluster);
+}
+
+/** A separate connection cannot check whether a server is a local node's etcd, so the app does that before any login. */
+async function usableEndpoints({
+  client,
+  cluster,
+  given,
+  skipsLoginTest,
+}: AccessRequest): Promise<string[]> {
+  let { endpoints } = cluster;
+  const hasCredentials = given.user !== undefined || tlsOf(given) !== undefined;
+  if (cluster.engine !== 'binary' || !hasCredentials || skipsLoginTest) return endpoints;
+  await client.follow('clusters.clientAccess', { clusterId: cluster.id }, (item) => {
+    if (item.kind === 'opened') endpoints = item.access.endpoints;
+    return true;
+  });
+  return endpoints;
 }
 
 /** Throws UsageError if a separate connection would need a secret that only the app has. */

@@ -16,7 +16,7 @@ import {
   writeDefinition,
 } from '#supervisor/definition.ts';
 import type { Launcher } from '#supervisor/launcher.ts';
-import { describeExit } from '#supervisor/node-state.ts';
+import { describeExit, describeOtherServer } from '#supervisor/node-state.ts';
 import { appBasePort, findFreeBlock, TRIAL_PORT_OFFSET } from '#supervisor/ports/ports.ts';
 import { failure } from '../../shared/errors.ts';
 
@@ -85,13 +85,18 @@ function choosePort(): Promise<number> {
   });
 }
 
-/** Waits for nodes that have just been started. Throws FailedPrecondition with the reason if one of them exits. */
+/** Waits for nodes that have just been started. Throws FailedPrecondition with the reason if one of them exits, or PortInUse. */
 export async function untilListening(
   supervisor: ClusterSupervisor,
   signal: AbortSignal,
 ): Promise<void> {
   signal.throwIfAborted();
   const listening = supervisor.waitFor(({ nodes }) => {
+    const displaced = nodes.find(({ hasOtherServer }) => hasOtherServer);
+    if (displaced !== undefined) {
+      const { message, hint } = describeOtherServer(displaced);
+      throw failure('PortInUse', message, hint);
+    }
     const exit = nodes.find(({ state }) => state === 'crashed' || state === 'backoff')?.lastExit;
     if (!exit) return nodes.every(({ state }) => state !== 'starting');
     throw failure(

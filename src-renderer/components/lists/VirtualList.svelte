@@ -269,13 +269,17 @@ function openMenu(event: MouseEvent | KeyboardEvent, index: number): void {
 }
 
 function onkeydown(event: KeyboardEvent): void {
-  // Controls inside a row handle their own keys.
-  if (event.target !== scroller || event.altKey) return;
-  if (isPressed(event, 'mod+a') && (onmarkall || onmarkrange)) {
+  const { target } = event;
+  // A checkbox has no use for Ctrl+A, and keeps the focus after a click.
+  const isOnCheckbox = target instanceof HTMLInputElement && target.type === 'checkbox';
+  const marksAll = (target === scroller || isOnCheckbox) && isPressed(event, 'mod+a');
+  if (marksAll && (onmarkall || onmarkrange)) {
     event.preventDefault();
     if (onmarkall) onmarkall();
     else onmarkrange?.(0, count - 1, true);
   }
+  // Controls inside a row handle their own keys.
+  if (target !== scroller || event.altKey) return;
   if ((event.ctrlKey || event.metaKey) && !isDeleteKey(event)) return;
   const page = model.pageRows;
   // If a stream's cursor is missing or out of view, movement starts from the last visible row.

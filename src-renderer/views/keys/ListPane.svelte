@@ -21,6 +21,7 @@ import ListEmpty from './list/ListEmpty.svelte';
 import ListHeads from './list/ListHeads.svelte';
 import ListToolbar from './list/ListToolbar.svelte';
 import { type ColumnWishes, layoutColumns, listShare } from './list/list-layout.ts';
+import { sameListed } from './list/listed.ts';
 import type { Viewport } from './list/live/shown-spans.ts';
 import { useLiveList } from './list/live/use-live-list.svelte.ts';
 import { keysListMessages } from './list/messages.ts';
@@ -67,9 +68,6 @@ let menu = $state.raw<{ target: RowTarget | 'selection'; anchor: Anchor } | null
 let visibility = $state<DocumentVisibilityState>('visible');
 
 const isOpen = $derived(browser.opened.key !== null);
-const isFolderMenu = $derived(
-  menu !== null && menu.target !== 'selection' && menu.target.kind === 'folder',
-);
 /** Whether a folder can have keys that the list leaves out. */
 const isFiltered = $derived(
   scan.hits.length > 0 || (browser.search.text !== '' && !results.query.isFolder),
@@ -197,17 +195,24 @@ $effect(() => {
   entering = null;
 });
 
-/** Returns whether an action on a row applies to the entire selection, because the row is one of several parts of it. */
-function isPartOfSelection(target: RowTarget): boolean {
-  if (target.kind === 'key') {
-    return selection.has(target.row) && (selection.count > 1 || selection.folders.count > 0);
-  }
-  const isOnlyFolder = selection.count === 1 && !selection.isAll;
-  return selection.extentOf(target.prefix) === 'all' && !isOnlyFolder;
+/** Returns whether an action on a row applies to the selection instead. A row that is the entire selection keeps its own. */
+function yieldsToSelection(target: RowTarget): boolean {
+  if (selection.count !== 1) return selection.count > 1;
+  if (target.kind === 'key') return selection.folders.count > 0 || !selection.has(target.row);
+  const { scope } = selection;
+  return (
+    selection.isAll || scope.kind !== 'prefix' || !sameListed(scope, { prefix: target.prefix })
+  );
 }
 
-function openMenu(target: RowTarget | 'selection', at: DOMRect): void {
+function openMenu(row: RowTarget, at: DOMRect): void {
+  const target = yieldsToSelection(row) ? 'selection' : row;
   menu = { target, anchor: { focus, getBoundingClientRect: () => at } };
+}
+
+function noteOf(target: RowTarget | 'selection'): string | null {
+  if (target === 'selection') return menuMessages('selectionNote');
+  return target.kind === 'folder' && isFiltered ? menuMessages('folderNote') : null;
 }
 
 function itemsOf(target: RowTarget | 'selection'): MenuItem[] {
@@ -250,9 +255,8 @@ function finishDoubleClick(event: MouseEvent): void {
 const commands: RowCommands = {
   deleteMarked: () => change('delete', selection.scope),
   change: (target, action) =>
-    change(action, isPartOfSelection(target) ? selection.scope : scopeOf(target)),
-  menu: (target, at) => openMenu(isPartOfSelection(target) ? 'selection' : target, at),
-  headingMenu: (prefix, at) => openMenu({ kind: 'folder', prefix }, at),
+    change(action, yieldsToSelection(target) ? selection.scope : scopeOf(target)),
+  menu: openMenu,
 };
 </script>
 
@@ -314,7 +318,7 @@ const commands: RowCommands = {
   open={menu !== null}
   anchor={menu?.anchor}
   items={menu === null ? [] : itemsOf(menu.target)}
-  note={isFolderMenu && isFiltered ? menuMessages('folderNote') : null}
+  note={menu && noteOf(menu.target)}
   label={listMessages('rowMenu')}
   testid="keys-row-menu"
   onclose={() => (menu = null)}

@@ -162,7 +162,7 @@ function onkey(event: KeyboardEvent, index: number): void {
   {onrange}
 >
   {#snippet heading(group)}
-    <FolderRow folder={group.folder} count={group.count === null ? null : w('keys', { n: group.count })} marks={folderMarks(group)} onmenu={(at) => commands.headingMenu(typedBytes(group.folder), at)}>
+    <FolderRow folder={group.folder} count={group.count === null ? null : w('keys', { n: group.count })} marks={folderMarks(group)} onmenu={(at) => commands.menu({ kind: 'folder', prefix: typedBytes(group.folder) }, at)}>
       <FolderStar {model} folder={group.folder} />
     </FolderRow>
   {/snippet}

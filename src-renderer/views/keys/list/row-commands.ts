@@ -9,8 +9,6 @@ export interface RowCommands {
   deleteMarked(): void;
   change(target: RowTarget, kind: BulkKind): void;
   menu(target: RowTarget, at: DOMRect): void;
-  /** A heading cannot be selected, so its menu is always that of its folder. */
-  headingMenu(prefix: Uint8Array, at: DOMRect): void;
 }
 
 export function targetOf(row: KeyRow | undefined): RowTarget | null {

@@ -14,7 +14,6 @@ import { keysMessages } from '../messages.ts';
 import { keysPastMessages } from '../past/messages.ts';
 import { keysTransferMessages } from '../transfer/messages.ts';
 import { keysTxnMessages } from '../txn/messages.ts';
-import { copyToCluster } from './copy-to-cluster.ts';
 import { keysMenuMessages } from './messages.ts';
 
 interface Props {
@@ -34,13 +33,14 @@ const pastMessages = useMessages(keysPastMessages);
 const txnMessages = useMessages(keysTxnMessages);
 const transferMessages = useMessages(keysTransferMessages);
 const { browser, mode } = $derived(model);
-const { results } = $derived(browser);
+const { results, selection } = $derived(browser);
 
 let button: HTMLButtonElement | undefined = $state();
 let popover = $state<'bookmarks' | 'separator' | null>(null);
 
 /** Names the keys that are exported or copied. */
 const scopeNote = $derived.by(() => {
+  if (selection.count > 0) return w('scopeSelection');
   const { scope } = results;
   if (scope === null) return w('scopeUnknown');
   if (scope.kind !== 'prefix') {
@@ -133,8 +133,7 @@ function items(): MenuItem[] {
 }
 
 function listingItems(): MenuItem[] {
-  const { scope } = results;
-  const unknown = scope === null ? w('scopeUnknown') : null;
+  const unknown = selection.count === 0 && results.scope === null ? w('scopeUnknown') : null;
   const importing: MenuItem = {
     id: 'import',
     label: transferMessages('importMenu'),
@@ -154,14 +153,14 @@ function listingItems(): MenuItem[] {
       id: 'copy-to',
       label: w('copyToCluster'),
       refusal: unknown,
-      run: () => scope && copyToCluster(app, model, scope),
+      run: actions.copyTo,
     },
     {
       id: 'export',
       label: transferMessages('exportMenu'),
       icon: 'download',
       refusal: unknown,
-      run: () => scope && model.export(scope),
+      run: actions.exportKeys,
     },
     ...(model.isWritable ? [importing] : []),
   ];

@@ -1,7 +1,11 @@
 import { flushSync } from 'svelte';
-import { expect, test } from 'vitest';
-import { utf8Encode } from '#lib/bytes.ts';
+import { describe, expect, test, vi } from 'vitest';
+import type { BulkScope } from '#contract/keys/bulk.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import { displayBytes, utf8Encode } from '#lib/bytes.ts';
+import { parseScope } from '#lib/scope-param.ts';
 import { until } from '#testing/app.ts';
+import type { KeysModel } from '../keys-model.svelte.ts';
 import { servedView } from '../testing/served-view.ts';
 
 const KEYS = ['/flags/a', '/flags/b', '/flags/c', '/users/a', '/users/b', '/users/c'];
@@ -51,6 +55,63 @@ test('neither the top menu nor the palette changes the listed keys without a sel
   const ids = [...menuIds(), ...palette().map(({ id }) => id)];
   expect(ids).toContain('select-all');
   expect(ids.filter((id) => /(move|copy|lease|delete)$/.test(id))).toEqual([]);
+});
+
+describe('with two selected keys', () => {
+  const SELECTED = ['/flags/a', '/users/c'];
+  const namesOf = (scope: BulkScope | undefined) =>
+    scope?.kind === 'keys' ? scope.keys.map((key) => displayBytes(key)) : scope;
+  const exported = ({ dialog }: KeysModel) => dialog?.kind === 'export' && namesOf(dialog.scope);
+  async function selected() {
+    const served = await servedView(KEYS);
+    const { browser } = served.model;
+    await until(() => browser.results.row(5));
+    for (const index of [0, 5]) browser.selection.toggleRow(browser.results.row(index) as KeyRow);
+    flushSync();
+    return served;
+  }
+
+  test('the top menu exports and copies only those', async () => {
+    const { app, model, click, find } = await selected();
+    await click('keys-more');
+    await click('menu-copy-to');
+    const [, params] = vi.mocked(app.navigate).mock.lastCall ?? [];
+    expect(namesOf(parseScope(params?.within ?? ''))).toEqual(SELECTED);
+    await click('keys-more');
+    await click('menu-export');
+    expect(exported(model)).toEqual(SELECTED);
+    const button = await find('export-start');
+    await expect.poll(() => button.textContent).toContain('Export 2 keys');
+  });
+
+  test.each(['/flags/a', '/flags/b', '/users/'])('the menu of %s exports those', async (name) => {
+    const { model, rightClick, click } = await selected();
+    await rightClick(name);
+    await click('menu-bulk-export');
+    expect(exported(model)).toEqual(SELECTED);
+  });
+
+  test('every export in the palette takes those', async () => {
+    const { model, palette } = await selected();
+    const scopes = palette()
+      .filter(({ id }) => id.endsWith('export'))
+      .map(({ run }) => {
+        run();
+        return exported(model);
+      });
+    expect(scopes).toEqual([SELECTED, SELECTED]);
+  });
+});
+
+test.each([
+  ['', 'Export 6 keys'],
+  ['/users/', 'Export 3 keys'],
+])('the export of the prefix "%s" shows its count before it runs', async (search, label) => {
+  const { click, find } = await servedView(KEYS, { search });
+  await click('keys-more');
+  await click('menu-export');
+  const button = await find('export-start');
+  await expect.poll(() => button.textContent).toContain(label);
 });
 
 test('the palette explains why a read-only cluster refuses an action', async () => {

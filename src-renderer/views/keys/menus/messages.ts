@@ -33,6 +33,8 @@ const en = {
   copyToCluster: 'Copy to another cluster…',
   compare: 'Compare with…',
   changes: 'Show recent changes',
+  selectionNote: 'This menu acts on the selected keys.',
+  scopeSelection: 'An export or copy applies to the selected keys.',
   scopeAll: 'An export or copy applies to all keys.',
   scopePrefix: 'An export or copy applies to the keys that start with {prefix}',
   scopePrefixOnly:
@@ -86,6 +88,8 @@ const zh: Translation<typeof en> = {
   copyToCluster: '复制到其他集群…',
   compare: '比较…',
   changes: '查看最近的变更',
+  selectionNote: '这些操作将应用于选中的键。',
+  scopeSelection: '导出或复制将应用于选中的键。',
   scopeAll: '导出或复制将应用于所有键。',
   scopePrefix: '导出或复制将应用于以 {prefix} 开头的键',
   scopePrefixOnly: '导出或复制仅应用于以 {prefix} 开头的键。如需包含其他匹配，请选中它们。',

@@ -8,8 +8,8 @@ import type { ObjectMenus } from './object-menus.ts';
 const NAME_CHARS = 60;
 
 /**
- * Returns the menus of the selection, the open key and the cursor's folder for the palette. Each item names its object.
- * The object that a keystroke in the list would change comes first.
+ * Returns the menu of the selection for the palette or, without one, those of the open key and the cursor's folder. Each
+ * item names its object. The object that a keystroke in the list would change comes first.
  */
 export function objectActions(
   app: AppContext,
@@ -33,13 +33,11 @@ export function objectActions(
   // The view offers New key itself.
   const isOwn = ({ id }: MenuItem) => id !== 'folder-create';
   const selected = app.i18n.messages(keysMenuMessages)('selection');
+  if (selection.count > 0) return offer(menus.ofSelection(), selected);
   const ofKey = key === null ? [] : offer(menus.ofKey(key, detail), displayShort(key, NAME_CHARS));
   const ofFolder =
     folder === null
       ? []
       : offer(menus.ofFolder(folder).filter(isOwn), displayShort(folder, NAME_CHARS));
-  return [
-    ...(selection.count > 0 ? offer(menus.ofSelection(), selected) : []),
-    ...(model.isCursorOnFolder ? [...ofFolder, ...ofKey] : [...ofKey, ...ofFolder]),
-  ];
+  return model.isCursorOnFolder ? [...ofFolder, ...ofKey] : [...ofKey, ...ofFolder];
 }

@@ -1,5 +1,6 @@
 <script lang="ts">
-import { onDestroy } from 'svelte';
+import { onDestroy, onMount } from 'svelte';
+import { Call } from '#api/call.svelte.ts';
 import { errorText } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -65,7 +66,17 @@ const command = $derived(
   fitsCommand(scope) ? exportCommand(commandTarget, scope, file, past) : null,
 );
 
-onDestroy(() => run.cancel());
+/** Null until the keys are counted. If that fails, the export reports the cause. */
+let count = $state<number | null>(null);
+const counting = new Call();
+onMount(async () => {
+  const result = await counting.read((signal) => run.count(scope, past, signal));
+  if (result.ok) count = result.value;
+});
+onDestroy(() => {
+  counting.reset();
+  run.cancel();
+});
 
 function start(): void {
   run.start(scope, past, [commandTarget.cluster.name, folder], app.nowMs);
@@ -139,7 +150,7 @@ function start(): void {
         busyLabel={w('save')}
         testid="export-start"
         onclick={start}
-      >{w('save')}</Button>
+      >{count === null ? w('save') : w('exportTitleKeys', { n: count })}</Button>
     </span>
   {/snippet}
 </Dialog>

@@ -2,6 +2,7 @@ import type { ContractClient } from '#api/client.ts';
 import { Download } from '#api/download.svelte.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { type ExportFormat, extensionOf } from '#contract/keys/file-formats.ts';
+import { prefixRangeEnd } from '#lib/bytes.ts';
 import { fileName, saveBlob } from '#lib/save-file.ts';
 
 /** Exports keys to a file. The file is saved only when the export is complete. */
@@ -25,6 +26,24 @@ export class ExportRun extends Download<'keys.export'> {
     this.#client = client;
     this.#clusterId = clusterId;
     this.#save = save;
+  }
+
+  /** Returns the number of keys in a scope, whose ranges and keys do not overlap. */
+  async count(scope: BulkScope, revision: number | null, signal: AbortSignal): Promise<number> {
+    if (scope.kind === 'keys') return scope.keys.length;
+    const { ranges, keys } = scope.kind === 'several' ? scope : { ranges: [scope], keys: [] };
+    const counts = await Promise.all(
+      ranges.map(({ prefix, rangeEnd = prefixRangeEnd(prefix) }) => {
+        const input = {
+          clusterId: this.#clusterId,
+          key: prefix,
+          rangeEnd,
+          revision: revision ?? undefined,
+        };
+        return this.#client.call('keys.count', input, { signal });
+      }),
+    );
+    return counts.reduce((sum, { count }) => sum + count, keys.length);
   }
 
   /** Starts the export at `revision`, or at the latest if it is null. `words` form the file name. */

@@ -10,7 +10,7 @@ const en = {
   exportTitleReadable: 'Export all readable keys',
   exportTitleKeys: { one: 'Export {n} key', other: 'Export {n} keys' },
   exportTitleSeveral: 'Export the selected folders and keys',
-  exportIntro: 'All keys are read at one revision. Binary data is written as base64.',
+  exportIntro: 'The keys are read at one revision. Binary data is written as base64.',
   exportPast: 'The keys are exported as they were at revision {revision}.',
   format: 'Format',
   jsonlName: 'JSON Lines',

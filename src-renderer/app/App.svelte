@@ -224,7 +224,9 @@ function ondrop(event: DragEvent): void {
   const file = event.dataTransfer?.files[0];
   if (file === undefined || !takesFiles(event)) return;
   event.preventDefault();
-  app.openSnapshot(file);
+  // The open dialog may be waiting for a backup of a certain cluster.
+  if (app.dialog === 'snapshot') void app.snapshotOpener.openFile(file);
+  else app.openSnapshot(file);
 }
 
 function openPalette(query: string): void {

@@ -13,6 +13,7 @@ import { setVia, useMessages, useT } from '#lib/context.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { type AppState, NO_CLUSTER } from './app-state.svelte.ts';
+import { pinCluster } from './pin-cluster.ts';
 import { MAIN_VIEWS, preload } from './preload-views.ts';
 import { aboutAppMessages } from './settings/messages.ts';
 import { viewEntry } from './view-registry.ts';
@@ -26,7 +27,8 @@ interface Props {
   params: ViewParams;
 }
 
-const { app, cluster, view, overview, params }: Props = $props();
+const { app, cluster: given, view, overview, params }: Props = $props();
+const cluster = $derived.by(pinCluster(() => given));
 const t = useT();
 const w = useMessages(aboutAppMessages);
 setVia(() => cluster?.via);

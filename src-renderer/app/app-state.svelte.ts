@@ -32,7 +32,7 @@ import { Leftovers } from './clusters/leftovers.svelte.ts';
 import { SampleControls } from './clusters/samples.svelte.ts';
 import { UnsavedChanges } from './clusters/unsaved-changes.svelte.ts';
 import { expectedView, rememberView } from './expected-view.ts';
-import { isAppDialog, type OpenDialog } from './open-dialog.ts';
+import { type AppDialog, type ClusterDialog, isAppDialog, type OpenDialog } from './open-dialog.ts';
 import { OfferedActions } from './palette/offered-actions.svelte.ts';
 import { removeRecent } from './palette/recents.ts';
 import { RetainedStates } from './retained-states.svelte.ts';
@@ -97,12 +97,9 @@ export class AppState implements AppContext {
   areSecretsDismissed = $state(false);
   /** True while the secrets are being unlocked and the clusters log in with them. */
   isUnlocking = $state(false);
-  /** `shownId` is the cluster that the window showed when the dialog opened. */
-  #opened = $state.raw<{
-    dialog: OpenDialog;
-    clusterId?: string | undefined;
-    shownId?: string | undefined;
-  }>({ dialog: null });
+  #dialog = $state<OpenDialog>(null);
+  /** The cluster of the latest cluster dialog, and the one that the window showed when that dialog opened. */
+  #dialogTarget = $state.raw<{ clusterId: string; shownId: string | undefined } | null>(null);
   /** The cluster that the user has chosen to log in to. This is separate from `dialog`, which stays open below it. */
   loginClusterId = $state<string | null>(null);
   /** The query that the palette opens with. */
@@ -119,15 +116,10 @@ export class AppState implements AppContext {
     const { route } = this.router;
     return route.kind === 'cluster' ? this.clusters.byId(route.clusterId) : null;
   });
-  /**
-   * The cluster that the cluster dialogs act on. An open dialog keeps the cluster that it was opened for, even if the
-   * route changes.
-   */
-  readonly dialogCluster: ClusterSummary | null = $derived.by(() => {
-    const { dialog, clusterId } = this.#opened;
-    if (dialog === null) return this.cluster;
-    return clusterId === undefined ? null : this.clusters.byId(clusterId);
-  });
+  /** The cluster that the latest cluster dialog was opened for. Neither closing the dialog nor navigating changes it. */
+  readonly dialogCluster: ClusterSummary | null = $derived.by(
+    () => this.#dialogTarget && this.clusters.byId(this.#dialogTarget.clusterId),
+  );
   readonly #systemLanguages: readonly string[];
   readonly #platform: string;
   readonly #host: AppHost;
@@ -171,23 +163,23 @@ export class AppState implements AppContext {
   }
 
   get dialog(): OpenDialog {
-    return this.#opened.dialog;
+    return this.#dialog;
   }
 
-  /** Opens a dialog for the current cluster. Null closes the dialog. */
-  set dialog(dialog: OpenDialog) {
-    this.openDialog(dialog);
+  /** Null closes the dialog. */
+  set dialog(dialog: AppDialog | null) {
+    this.#dialog = dialog;
   }
 
   /** Opens a dialog for any cluster, without switching to that cluster. */
-  openDialog(dialog: OpenDialog, clusterId?: string): void {
-    const shownId = untrack(() => this.cluster?.id);
-    this.#opened = { dialog, clusterId: clusterId ?? shownId, shownId };
+  openDialog(dialog: ClusterDialog, clusterId: string): void {
+    this.#dialogTarget = { clusterId, shownId: untrack(() => this.cluster?.id) };
+    this.#dialog = dialog;
   }
 
-  /** True if the user has navigated to another cluster since the dialog opened. */
+  /** True if the user has navigated to another cluster since the cluster dialog opened. */
   get hasLeftDialogCluster(): boolean {
-    return this.dialog !== null && this.#opened.shownId !== this.cluster?.id;
+    return this.#dialogTarget !== null && this.#dialogTarget.shownId !== this.cluster?.id;
   }
 
   /** True if the stored secrets need their passphrase, or the user must choose how to store them. */
@@ -227,12 +219,15 @@ export class AppState implements AppContext {
   }
 
   offer(actions: () => readonly PaletteAction[]): () => void {
-    return this.#actions.add(actions);
+    return this.#actions.add(
+      actions,
+      untrack(() => this.cluster?.id),
+    );
   }
 
   /** Opens a view of a cluster, and runs one of its palette actions once the view has offered it. */
   runInView(clusterId: string, view: string, actionId: string): void {
-    this.#actions.run(actionId, clusterId === this.cluster?.id);
+    this.#actions.run(actionId, clusterId);
     this.goTo(clusterId, view);
   }
 
@@ -281,7 +276,8 @@ export class AppState implements AppContext {
     this.#powerCalls.delete(clusterId);
     if (this.loginClusterId === clusterId) this.loginClusterId = null;
     // Otherwise the dialog would reappear for a new cluster with this id.
-    if (this.#opened.clusterId === clusterId && !isAppDialog(this.dialog)) this.dialog = null;
+    if (this.#dialogTarget?.clusterId === clusterId && !isAppDialog(this.dialog))
+      this.dialog = null;
   }
 
   /** Follows the overview of the route's cluster or, until the route is known, of the expected one. */
@@ -355,12 +351,12 @@ export class AppState implements AppContext {
     this.router.toView(clusterId, viewOf(this.clusters.byId(clusterId), view));
   }
 
-  connectClient(): void {
-    this.dialog = 'connect';
+  connectClient(clusterId: string): void {
+    this.openDialog('connect', clusterId);
   }
 
-  secureCluster(): void {
-    this.dialog = 'secure';
+  secureCluster(clusterId: string): void {
+    this.openDialog('secure', clusterId);
   }
 
   logIn(clusterId: string): void {
@@ -373,8 +369,14 @@ export class AppState implements AppContext {
 
   openSnapshot(file?: File): void {
     this.snapshotOpener.cancel();
+    this.snapshotOpener.openedFrom = undefined;
     this.dialog = 'snapshot';
     if (file !== undefined) void this.snapshotOpener.openFile(file);
+  }
+
+  openBackup(cluster: ClusterSummary): void {
+    this.openSnapshot();
+    this.snapshotOpener.openedFrom = storageIdOf(cluster);
   }
 
   closeSnapshot(clusterId: string): void {

@@ -1,8 +1,17 @@
-/** The names of the shell's dialogs, of which one can be open. */
-export type OpenDialog =
-  | 'palette'
-  | 'shortcuts'
-  | 'settings'
+const APP_DIALOGS = [
+  'palette',
+  'shortcuts',
+  'settings',
+  'diagnostics',
+  'about',
+  'snapshot',
+] as const;
+
+/** The shell's dialogs that belong to no cluster. */
+export type AppDialog = (typeof APP_DIALOGS)[number];
+
+/** The shell's dialogs that act on a cluster, which they get when they open. */
+export type ClusterDialog =
   | 'remove'
   | 'allowWriting'
   | 'look'
@@ -14,14 +23,11 @@ export type OpenDialog =
   | 'reset'
   | 'connect'
   | 'secure'
-  | 'stop'
-  | 'diagnostics'
-  | 'about'
-  | 'snapshot'
-  | null;
+  | 'stop';
 
-/** Returns whether a dialog is independent of the cluster in which it was opened. */
+/** One dialog of the shell can be open at a time. */
+export type OpenDialog = AppDialog | ClusterDialog | null;
+
 export function isAppDialog(dialog: OpenDialog): boolean {
-  const dialogs = ['palette', 'shortcuts', 'settings', 'diagnostics', 'about', 'snapshot'];
-  return dialogs.includes(dialog ?? '');
+  return APP_DIALOGS.some((name) => name === dialog);
 }

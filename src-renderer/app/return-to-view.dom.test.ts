@@ -116,7 +116,7 @@ const CASES: Case[] = [
       const counts = { left: 0, right: 0, changed: 0 };
       const rest = { counts, same: n, excluded: 0, isSameStore: true, isDone: true };
       fake.lastStream('diff.compare').push({ ...progress, ...rest });
-      fake.lastCall('diff.page').resolve({ rows: [], rowCount: 0 });
+      fake.lastCall('diff.page').resolve({ rows: [], rowCount: 0, keyCount: 0 });
     },
   },
 ];

@@ -99,16 +99,18 @@ export interface AppContext {
    * removed or the window closes.
    */
   keep<T extends RetainedState>(clusterId: string, view: string, make: () => T): T;
-  /** Shows the client connection settings of the current cluster. */
-  connectClient(): void;
+  /** Shows the client connection settings of a cluster. */
+  connectClient(clusterId: string): void;
   /** Opens the dialog that enables TLS and authentication for a local cluster. */
-  secureCluster(): void;
+  secureCluster(clusterId: string): void;
   /** Opens the login dialog for a cluster, above any other dialog. */
   logIn(clusterId: string): void;
   /** Opens the settings of a remote connection, with the focus on `field` if it is given. */
   editConnection(clusterId: string, field?: 'metrics'): void;
   /** Shows the dialog that opens a snapshot, and starts opening `file` if it is given. */
   openSnapshot(file?: File): void;
+  /** Shows the same dialog for a backup of this cluster, with which the snapshot is then compared. */
+  openBackup(cluster: ClusterSummary): void;
   closeSnapshot(clusterId: string): void;
   /** Opens the dialog that saves diagnostics. */
   showDiagnostics(): void;

@@ -49,6 +49,7 @@ export function fakeApp(change: Partial<AppContext> = {}): AppContext {
     secureCluster: ignore,
     logIn: ignore,
     editConnection: ignore,
+    openBackup: ignore,
     openSnapshot: ignore,
     closeSnapshot: ignore,
     showDiagnostics: ignore,

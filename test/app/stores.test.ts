@@ -59,7 +59,7 @@ async function deleteExtraKeys(source: AccessInput, etcdAddress: string, prefix:
     to: 'right',
     kinds: ['right'],
     skipsLeased: true,
-    selection: { filter: { kinds: ['right'], text: '' }, isAll: true, folders: [], indexes: [] },
+    selection: { filter: { kinds: ['right'], text: '' }, isAll: true, folders: [], keys: [] },
   });
   await until('the end of the operation', () => ends.length > 0);
   return ends;

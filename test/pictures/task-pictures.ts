@@ -104,8 +104,9 @@ test('snapshot', ownApp, async ({ page, dataDir, target, company: _ }) => {
   expect(etcdctl(endpoints, 'snapshot', 'save', file).code).toBe(0);
   const folder = '/config/production/eu-west-1/checkout/';
   expect(etcdctl(endpoints, 'del', '--prefix', folder).code).toBe(0);
-  await page.getByTestId('add-cluster').click();
-  await page.getByTestId('add-snapshot').click();
+  await goTo(page, 'storage');
+  await page.getByTestId('restore-open').click();
+  await page.getByTestId('menu-restore-keys').click();
   await page.getByTestId('snapshot-path').fill(file);
   await page.keyboard.press('Enter');
   await page.getByTestId('snapshot-gone').click();

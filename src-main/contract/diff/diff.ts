@@ -4,7 +4,13 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { clusterId, decodesKeys, inCluster, keyBytes, revision, searchWords } from '../fields.ts';
 import { type BulkProgress, bulkScope, keepsLeases, stays } from '../keys/bulk.ts';
-import { DIFF_KINDS, DIFF_PAGE_ROWS, type DiffKind, MAX_DIFF_MARKS } from './kinds.ts';
+import {
+  DIFF_KINDS,
+  DIFF_PAGE_ROWS,
+  type DiffKind,
+  MAX_DIFF_MARKS,
+  MAX_SELECTION_STEPS,
+} from './kinds.ts';
 import type { Obstacles } from './obstacles.ts';
 
 /** Revision 0 is the current one. */
@@ -19,22 +25,29 @@ const filter = z
   .object({ kinds, text: z.string().max(1_000), words: searchWords.optional(), decodesKeys })
   .strict();
 
+/** Keys or folders, without the prefix of a side, and whether each is selected. */
+const marks = z.array(z.object({ name: keyBytes, isOn: z.boolean() }).strict()).max(MAX_DIFF_MARKS);
+
 /**
- * A subset of the differences that pass the filter. `isAll` is the default for each of them. It is inverted for the
- * keys directly in one of `folders`, and inverted again for those in `indexes`.
+ * Selects and deselects differences that pass the filter. `isAll` applies to all of them, unless it is null. `folders`
+ * override it for the keys directly in them, and `keys` override both.
  */
-const selection = z
+const selectionStep = z
   .object({
     filter,
-    isAll: z.boolean(),
-    folders: z.array(keyBytes).max(MAX_DIFF_MARKS),
-    indexes: z.array(index).max(MAX_DIFF_MARKS),
+    isAll: z.boolean().nullable(),
+    folders: marks,
+    keys: marks,
   })
   .strict();
+/** What was selected under other filters, oldest first. A step changes the result of those before it. */
+const earlier = z.array(selectionStep).max(MAX_SELECTION_STEPS).optional();
+const selection = selectionStep.extend({ earlier });
 
 export type DiffSide = z.output<typeof side>;
 export type SideName = z.output<typeof sideName>;
 export type DiffFilter = z.output<typeof filter>;
+export type SelectionStep = z.output<typeof selectionStep>;
 export type DiffSelection = z.output<typeof selection>;
 
 /** Skips versions of Kubernetes objects that are marked for deletion, which would only be deleted again. */
@@ -55,6 +68,8 @@ export const DIFF_CALLS = {
         id,
         filter,
         page: index,
+        /** The rows report which keys these steps select. */
+        earlier,
         /** Gives no heading to consecutive folders that have one key each. */
         omitsLoneHeadings: z.boolean().optional(),
         /** Leaves the summaries of long values to `diff.summaries`, because most rows of a page are never seen. */
@@ -209,6 +224,8 @@ export interface DiffEntry {
   isDeferred?: true;
   /** The row has no heading, because of `omitsLoneHeadings`. */
   isLone?: true;
+  /** The `earlier` steps select the key. */
+  isSelected?: true;
 }
 
 export interface DiffFolder {
@@ -216,12 +233,16 @@ export interface DiffFolder {
   /** The folder without the prefix of a side. */
   name: Uint8Array;
   keys: number;
+  /** How many of the keys the `earlier` steps select. */
+  selected: number;
 }
 
 export interface DiffPage {
   rows: (DiffEntry | DiffFolder)[];
   /** The number of rows in all pages, including folders. */
   rowCount: number;
+  /** The number of keys in all pages. */
+  keyCount: number;
 }
 
 export interface DiffTally {

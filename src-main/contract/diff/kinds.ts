@@ -8,6 +8,8 @@ export type DiffKind = (typeof DIFF_KINDS)[number];
 export const DIFF_PAGE_ROWS = 100;
 /** The maximum number of keys, and of folders, that a selection lists individually. */
 export const MAX_DIFF_MARKS = 10_000;
+/** The maximum number of earlier filters under which a selection was changed. */
+export const MAX_SELECTION_STEPS = 200;
 
 const SLASH = 0x2f;
 

@@ -48,6 +48,10 @@ export interface SnapshotInfo {
   members: string[];
   /** The ID of that cluster, in hex, if it is etcd and still has its initial members. Otherwise it matches no cluster. */
   likelyClusterId: string;
+  /** The storage id of the cluster whose backup record names the file, or the series that it belongs to. */
+  backupOf?: string | undefined;
+  /** The storage id of the cluster for which the user last opened the file. */
+  openedFrom?: string | undefined;
   checksum: ChecksumState;
   /** Null if every page was readable. */
   damage: SnapshotDamage | null;

@@ -14,6 +14,8 @@ const openInput = z
     /** The database to open, if the file is an archive with several. */
     entry: z.string().min(1).max(4_096).optional(),
     upload: z.object({ id: uploadId, modifiedMs: z.number().finite() }).strict().optional(),
+    /** The storage id of the cluster for which the user opens the file. */
+    openedFrom: z.string().min(1).max(200).optional(),
     /** Waits until the checksum is verified. Otherwise that continues in the background. */
     verify: z.boolean().optional(),
     /** Also shows the snapshot in the app's window. */

@@ -26,6 +26,11 @@ const MAX_LABEL_CHARS = 48;
 const shortHash = (text: string): string =>
   createHash('sha256').update(text).digest('hex').slice(0, 8);
 
+/** Returns whether a file belongs to the series of a backup. It may have been moved or compressed since. */
+export function isInSeriesOf(backup: string, file: string): boolean {
+  return basename(file).startsWith(`${basename(backup).replace(TIME_PARTS, '')}-`);
+}
+
 export class BackupFolder {
   readonly #dir: string;
   #stem: string;

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import type { BackupRecord } from '#contract/backups/backups.ts';
+import { isInSeriesOf } from './backup-folder.ts';
 
 const recordSchema = z.object({
   last: z
@@ -31,6 +32,16 @@ export async function readBackupRecord(file: string): Promise<BackupRecord> {
   } catch {
     return { last: null, failure: null };
   }
+}
+
+/** Returns whether a cluster's record names this backup, or another one of its series. */
+export async function isBackupOf(
+  dataDir: string,
+  clusterId: string,
+  file: string,
+): Promise<boolean> {
+  const { last, warning } = await readBackupRecord(backupRecordFile(dataDir, clusterId));
+  return [last, warning].some((backup) => backup && isInSeriesOf(backup.file, file));
 }
 
 export async function updateBackupRecord(

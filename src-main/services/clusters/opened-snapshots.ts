@@ -14,6 +14,7 @@ import type { LostSnapshot, OpenProgress } from '#contract/snapshots/info.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { snapshotsMessage } from '#messages/snapshots.ts';
 import { Access } from '#remote/access.ts';
+import { isBackupOf } from '../backups/backup-record.ts';
 import { ArtifactRecording } from '../clients/artifact-recording.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import { openFile } from '../snapshots/files.ts';
@@ -61,7 +62,7 @@ export class OpenedSnapshots {
     onProgress: (progress: OpenProgress) => void = () => {},
   ): Promise<ClusterSummary> {
     const input = given.upload === undefined ? resolveArtifacts(given) : given;
-    const { path, entry, upload } = input;
+    const { path, entry, upload, openedFrom } = input;
     const file = upload === undefined ? await openFile(path) : this.uploads.take(upload.id);
     const controller = new AbortController();
     if (signal.aborted) controller.abort();
@@ -72,9 +73,17 @@ export class OpenedSnapshots {
       this.#loading.delete(controller);
       return file.close();
     });
+    await this.#setOrigin(opened, openedFrom);
     const { fileBytes, modifiedMs } = opened.info;
     const isUpload = upload !== undefined;
-    await this.#record(opened.cluster.id, { path, entry, isUpload, fileBytes, modifiedMs });
+    await this.#record(opened.cluster.id, {
+      path,
+      entry,
+      openedFrom,
+      isUpload,
+      fileBytes,
+      modifiedMs,
+    });
     if (input.verify) await opened.verified;
     return opened.cluster.monitor.summary();
   }
@@ -108,16 +117,27 @@ export class OpenedSnapshots {
   }
 
   async #reopenOne(source: SnapshotSource, signal: AbortSignal): Promise<LostSnapshot | null> {
-    const { path, entry } = source;
+    const { path, entry, openedFrom } = source;
     const reason = await whyLost(source);
     if (reason !== null) return { path, reason };
     try {
-      await this.open({ path, entry }, signal);
+      await this.open({ path, entry, openedFrom }, signal);
       return null;
     } catch (error) {
       signal.throwIfAborted();
       return { path, reason: 'failed', error: toContractError(error, this.#context.logger) };
     }
+  }
+
+  /** Publishes what is known about the cluster that the file belongs to. A snapshot does not store that itself. */
+  async #setOrigin({ info, cluster }: Opened, openedFrom: string | undefined): Promise<void> {
+    const { clusters, registry, storageIds } = this.#context;
+    let backupOf: string | undefined;
+    for (const { id } of clusters.all()) {
+      if (await isBackupOf(registry.dataDir, id, info.path)) backupOf = storageIds.of(id) ?? id;
+    }
+    Object.assign(info, { backupOf, openedFrom });
+    if (clusters.find(cluster.id) === cluster) clusters.changed(cluster);
   }
 
   /** Null deletes all entries of the snapshot. A full data folder must not prevent reading a backup. */

@@ -30,7 +30,7 @@ it.each([
     onTestFinished(() => comparison.close());
     await comparison.run(() => {});
     const kinds: DiffKind[] = ['changed'];
-    const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], indexes: [] };
+    const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], keys: [] };
     const changes = comparison.changes({ to: 'right', selection, kinds, skipsLeased: false });
     const leases: unknown[] = [];
     for await (const { put } of changes) leases.push(put === 'stays' ? put : put?.lease);

@@ -15,6 +15,7 @@ import type {
   DiffSide,
   DiffSummary,
   DiffVersion,
+  SelectionStep,
   SideName,
   StorePosition,
 } from '#contract/diff/diff.ts';
@@ -53,7 +54,8 @@ type Applied = Pick<
   'to' | 'selection' | 'kinds' | 'skipsLeased' | 'skipsTerminating' | 'keepsLeases'
 >;
 
-type PageOptions = Partial<Record<'omitsLoneHeadings' | 'defersSummaries', boolean | undefined>>;
+type PageOptions = Partial<Record<'omitsLoneHeadings' | 'defersSummaries', boolean | undefined>> &
+  Pick<DiffSelection, 'earlier'>;
 
 export class Comparison {
   readonly id = randomUUID();
@@ -87,9 +89,9 @@ export class Comparison {
   async page(
     filter: DiffFilter,
     page: number,
-    { omitsLoneHeadings = false, defersSummaries = false }: PageOptions = {},
+    { omitsLoneHeadings = false, defersSummaries = false, earlier = [] }: PageOptions = {},
   ): Promise<DiffPage> {
-    const grouped = await this.#grouped(filter, omitsLoneHeadings);
+    const grouped = await this.#grouped(filter, earlier, omitsLoneHeadings);
     const rows: DiffPage['rows'] = [];
     for (const row of await grouped.page(page)) {
       if ('kind' in row) rows.push(row);
@@ -97,9 +99,10 @@ export class Comparison {
         rows.push({
           ...(await this.#entryOf(row, defersSummaries)),
           ...(row.isLone && { isLone: true }),
+          ...(row.isSelected && { isSelected: true }),
         });
     }
-    return { rows, rowCount: grouped.length };
+    return { rows, rowCount: grouped.length, keyCount: grouped.keyCount };
   }
 
   async summaries(indexes: readonly number[]): Promise<DiffSummary[]> {
@@ -265,14 +268,18 @@ export class Comparison {
     });
   }
 
-  #grouped(filter: DiffFilter, omitsLoneHeadings: boolean): Promise<GroupedRows> {
+  #grouped(
+    filter: DiffFilter,
+    earlier: SelectionStep[],
+    omitsLoneHeadings: boolean,
+  ): Promise<GroupedRows> {
     const { differences } = this.#finished;
-    const text = JSON.stringify([filter, omitsLoneHeadings]);
+    const text = JSON.stringify([filter, earlier, omitsLoneHeadings]);
     if (this.#listed?.filter === text) return this.#listed.rows;
     this.#dropListed();
     const controller = new AbortController();
     const rows = GroupedRows.from(
-      differences.filtered(filter, controller.signal),
+      differences.filtered(filter, controller.signal, earlier),
       omitsLoneHeadings,
     );
     this.#listed = { filter: text, rows, controller };

@@ -23,7 +23,7 @@ import { ValueDecoder } from '../values/value-decoder.ts';
 import { Comparison } from './comparison.ts';
 
 const filter = { kinds: [...DIFF_KINDS], text: '' };
-const selection = { filter, isAll: true, folders: [], indexes: [] };
+const selection = { filter, isAll: true, folders: [], keys: [] };
 
 describe('a comparison', () => {
   const dataDir = tempDir();

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { expectToCross } from '#base/testing/thresholds.ts';
+import type { SelectionStep } from '#contract/diff/diff.ts';
 import { DIFF_KINDS, DIFF_PAGE_ROWS } from '#contract/diff/kinds.ts';
 import { KeyValue } from '#proto/etcd/kv.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
@@ -9,6 +10,7 @@ import { GroupedRows } from './grouped-rows.ts';
 const { signal } = new AbortController();
 const side = { prefix: Buffer.from('/'), values: new ValueDecoder(null) };
 const filter = { kinds: [...DIFF_KINDS], text: '' };
+const mark = (name: string, isOn: boolean) => ({ name: Buffer.from(name), isOn });
 
 async function added(names: readonly string[]): Promise<Differences> {
   const differences = await Differences.open({ left: side, right: side });
@@ -58,12 +60,40 @@ it('counts a folder that spans many blocks, and finds each value', async () => {
 it('selects by folder, with exceptions', async () => {
   const differences = await added(['a/1', 'a/2', 'a/b/1', 'c/1']);
   const names = async (isAll: boolean) => {
-    const selection = { filter, isAll, folders: [Buffer.from('a/')], indexes: [1, 3] };
+    const keys = [mark('a/2', isAll), mark('c/1', !isAll)];
+    const selection = { filter, isAll, folders: [mark('a/', !isAll)], keys };
     const { right } = await differences.preview(selection, 10, signal);
     return right.sample.map(({ name }) => String(name));
   };
   expect(await names(false)).toEqual(['a/1', 'c/1']);
   expect(await names(true)).toEqual(['a/2', 'a/b/1']);
+});
+
+it('keeps what earlier steps selected under other filters, and reports it in the rows', async () => {
+  const differences = await added(['a/x1', 'a/x2', 'a/y1', 'b/x1', 'b/y1']);
+  const step = (text: string) => ({
+    filter: { ...filter, text },
+    isAll: null,
+    folders: [],
+    keys: [],
+  });
+  const earlier = [
+    { ...step('x'), isAll: true, keys: [mark('a/x2', false)] },
+    { ...step('y'), folders: [mark('b/', true)] },
+  ];
+  const names = async (last: SelectionStep) => {
+    const { right } = await differences.preview({ ...last, earlier }, 10, signal);
+    return right.sample.map(({ name }) => String(name));
+  };
+  expect(await names(step('nothing'))).toEqual(['a/x1', 'b/x1', 'b/y1']);
+  expect(await names({ ...step('b/'), isAll: false })).toEqual(['a/x1']);
+
+  const rows = await GroupedRows.from(
+    differences.filtered({ ...filter, text: 'a/' }, signal, earlier),
+  );
+  onTestFinished(() => rows.close());
+  const states = (await rows.page(0)).map((row) => ('kind' in row ? row.selected : row.isSelected));
+  expect(states).toEqual([1, true, undefined, undefined]);
 });
 
 it.each([
@@ -84,7 +114,7 @@ it.each([
       filter: { ...filter, words: [word] },
       isAll: true,
       folders: [],
-      indexes: [],
+      keys: [],
     };
     const { changed } = await differences.preview(selection, 9, signal, to);
     expect(changed.sample).toMatchObject([{ summary }]);

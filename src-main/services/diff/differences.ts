@@ -5,18 +5,19 @@ import { type DeletionMark, deletionMarkOf } from '#common/kubernetes/deletion-m
 import { summarize } from '#common/values/summary.ts';
 import { MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import type {
+  DiffEntry,
   DiffFilter,
   DiffPreview,
   DiffSelection,
   DiffSummary,
+  SelectionStep,
   SideName,
 } from '#contract/diff/diff.ts';
-import { folderOf } from '#contract/diff/kinds.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
-import { nameOf } from '../keys/key-lookup.ts';
 import { Spool } from '../shared/spool.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import { type Difference, kindOf } from './merge.ts';
+import { type BlockFilter, createSelector } from './selector.ts';
 import { SpooledList } from './spooled-list.ts';
 
 const BLOCK_ITEMS = 512;
@@ -34,6 +35,8 @@ export interface StoredVersion {
 export interface StoredDifference extends Difference<StoredVersion> {
   index: number;
 }
+
+export type ListedDifference = StoredDifference & Pick<DiffEntry, 'isSelected'>;
 
 type Sides = Record<SideName, { prefix: Uint8Array; values: ValueDecoder }>;
 
@@ -114,26 +117,42 @@ export class Differences {
     return summarize(await read(from), await read(otherSide(from)));
   }
 
-  /** Yields the differences that pass a filter, in key order. */
+  /** Yields the differences that pass a filter, in key order, and flags those that the `earlier` steps select. */
   async *filtered(
-    { kinds, text, words = [], decodesKeys }: DiffFilter,
+    filter: DiffFilter,
     signal: AbortSignal,
-  ): AsyncGenerator<StoredDifference[], undefined> {
+    earlier: readonly SelectionStep[] = [],
+  ): AsyncGenerator<ListedDifference[], undefined> {
+    const list = await this.#createFilter(filter);
+    const select = await createSelector(earlier, (one) => this.#createFilter(one));
+    for await (const block of this.#list.blocks(signal)) {
+      const listed = await list(block);
+      const selected = new Set(await select(listed));
+      yield listed.map((one) => (selected.has(one) ? { ...one, isSelected: true } : one));
+    }
+  }
+
+  async #createFilter({
+    kinds,
+    text,
+    words = [],
+    decodesKeys,
+  }: DiffFilter): Promise<BlockFilter<StoredDifference>> {
     const { left, right } = this.#sides;
     const byKey = await left.values.createFilter({ words: text.split(/\s+/).filter(Boolean) });
     const filters = {
       left: await left.values.createFilter({ words, decodesKeys }),
       right: await right.values.createFilter({ words, decodesKeys }),
     };
-    for await (const block of this.#list.blocks(signal)) {
+    return async (block) => {
       const passed: StoredDifference[] = [];
       for (const one of block) {
         if (!kinds.includes(kindOf(one))) continue;
         if (!byKey.isOff && !byKey.testKey(this.keyOf('left', one.name))) continue;
         if (words.length === 0 || (await this.#hasWords(one, filters))) passed.push(one);
       }
-      yield passed;
-    }
+      return passed;
+    };
   }
 
   /** Tests the write of each side's value, with that side's decoder, because only it may be able to read the value. */
@@ -163,17 +182,11 @@ export class Differences {
   }
 
   async *selected(
-    { filter, isAll, ...marks }: DiffSelection,
+    { earlier = [], ...last }: DiffSelection,
     signal: AbortSignal,
   ): AsyncGenerator<StoredDifference[], undefined> {
-    const folders = new Set(marks.folders.map(nameOf));
-    const indexes = new Set(marks.indexes);
-    for await (const block of this.filtered(filter, signal)) {
-      yield block.filter(({ name, index }) => {
-        const isFolderInverted = folders.size > 0 && folders.has(nameOf(folderOf(name)));
-        return (isAll !== isFolderInverted) !== indexes.has(index);
-      });
-    }
+    const select = await createSelector([...earlier, last], (one) => this.#createFilter(one));
+    for await (const block of this.#list.blocks(signal)) yield await select(block);
   }
 
   /** Uses the decryption keys of either side, because a snapshot has the same keys as its cluster. */

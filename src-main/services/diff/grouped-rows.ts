@@ -2,7 +2,7 @@
 import { crosses } from '#base/threshold.ts';
 import type { DiffEntry, DiffFolder } from '#contract/diff/diff.ts';
 import { DIFF_PAGE_ROWS, folderOf } from '#contract/diff/kinds.ts';
-import type { StoredDifference } from './differences.ts';
+import type { ListedDifference } from './differences.ts';
 import { SpooledList } from './spooled-list.ts';
 
 /**
@@ -14,7 +14,7 @@ const REGROUP_KEYS = 5_000;
 /** With `omitsLoneHeadings`, at least this many consecutive folders with one key each lose their headings. */
 const MIN_LONE_RUN = 3;
 
-type Row = (StoredDifference & Pick<DiffEntry, 'isLone'>) | DiffFolder;
+type Row = (ListedDifference & Pick<DiffEntry, 'isLone'>) | DiffFolder;
 
 export class GroupedRows {
   readonly #list: SpooledList<Row>;
@@ -22,6 +22,7 @@ export class GroupedRows {
   readonly #continued = new Map<number, DiffFolder>();
   readonly #omitsLoneHeadings: boolean;
   #last: { row: number; heading: DiffFolder } | null = null;
+  #keyCount = 0;
 
   private constructor(list: SpooledList<Row>, omitsLoneHeadings: boolean) {
     this.#list = list;
@@ -29,12 +30,12 @@ export class GroupedRows {
   }
 
   static async from(
-    blocks: AsyncIterable<readonly StoredDifference[]>,
+    blocks: AsyncIterable<readonly ListedDifference[]>,
     omitsLoneHeadings = false,
   ): Promise<GroupedRows> {
     const rows = new GroupedRows(await SpooledList.open(DIFF_PAGE_ROWS), omitsLoneHeadings);
     try {
-      const pending: StoredDifference[] = [];
+      const pending: ListedDifference[] = [];
       for await (const block of blocks) {
         pending.push(...block);
         if (crosses('diff: many differences', pending.length >= REGROUP_KEYS))
@@ -53,6 +54,10 @@ export class GroupedRows {
     return this.#list.length;
   }
 
+  get keyCount(): number {
+    return this.#keyCount;
+  }
+
   async page(page: number): Promise<Row[]> {
     const rows = await this.#list.block(page);
     return rows.map((row, i) => this.#continued.get(page * DIFF_PAGE_ROWS + i) ?? row);
@@ -62,7 +67,8 @@ export class GroupedRows {
     return this.#list.close();
   }
 
-  async #add(differences: readonly StoredDifference[]): Promise<void> {
+  async #add(differences: readonly ListedDifference[]): Promise<void> {
+    this.#keyCount += differences.length;
     const sorted = differences
       .map((difference) => ({ difference, folder: folderOf(difference.name) }))
       .sort((a, b) => Buffer.compare(a.folder, b.folder));
@@ -75,11 +81,17 @@ export class GroupedRows {
         continue;
       }
       if (this.#last === null || Buffer.compare(this.#last.heading.name, folder) !== 0) {
-        const heading: DiffFolder = { kind: 'folder', name: new Uint8Array(folder), keys: 0 };
+        const heading: DiffFolder = {
+          kind: 'folder',
+          name: new Uint8Array(folder),
+          keys: 0,
+          selected: 0,
+        };
         this.#last = { row: this.#list.length + rows.length, heading };
         rows.push(heading);
       }
       this.#last.heading.keys += 1;
+      if (difference.isSelected) this.#last.heading.selected += 1;
       rows.push(difference);
     }
     if (this.#last !== null) this.#continued.set(this.#last.row, this.#last.heading);

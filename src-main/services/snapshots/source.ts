@@ -8,6 +8,7 @@ import type { LostSnapshot } from '#contract/snapshots/info.ts';
 const schema = z.object({
   path: z.string(),
   entry: z.string().optional(),
+  openedFrom: z.string().optional(),
   isUpload: z.boolean(),
   fileBytes: z.number(),
   modifiedMs: z.number(),

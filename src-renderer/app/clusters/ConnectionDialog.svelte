@@ -45,7 +45,7 @@ const forms = $derived([
   ...connectionForms(cluster),
   ...(isOnThisMachine ? (['compose'] as const) : []),
 ]);
-/** The tab that was chosen for another cluster may not exist for this one. */
+/** The chosen tab may disappear when the cluster's settings change. */
 const form = $derived(forms.includes(chosen) ? chosen : 'etcdctl');
 const copied = $derived(form === 'compose' ? null : connectionText(form, clientSettings));
 
@@ -63,7 +63,7 @@ $effect(() => {
   if (!can(cluster, 'processes') || cluster.health === 'stopped') return;
   app.client.call('users.table', { clusterId }).then(
     (table) => {
-      if (clusterId !== cluster.id || !table.enabled) return;
+      if (!table.enabled) return;
       users = table.users.map(({ name }) => name);
       user = table.me ?? users[0] ?? '';
     },

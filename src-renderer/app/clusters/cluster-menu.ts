@@ -11,7 +11,7 @@ import { ownSettings, protectionSource } from '#lib/shared-protections.ts';
 import { warnOfUntold } from '#lib/untold-clients.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { connectMessages } from '../connect/messages.ts';
-import type { OpenDialog } from '../open-dialog.ts';
+import type { ClusterDialog } from '../open-dialog.ts';
 import { openSnapshotMessages } from '../snapshots/messages.ts';
 import { clusterAppearanceMessages } from './appearance-messages.ts';
 import { clientHostMessages } from './client-host-messages.ts';
@@ -41,7 +41,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
   const { i18n } = app;
   const w = i18n.messages(clusterAppearanceMessages);
   const m = i18n.messages(clusterMenuMessages);
-  const opens = (id: string, label: string, icon: IconName, dialog: OpenDialog): MenuItem => {
+  const opens = (id: string, label: string, icon: IconName, dialog: ClusterDialog): MenuItem => {
     return { id, label, icon, run: () => app.openDialog(dialog, cluster.id) };
   };
   const isRemote = cluster.kind === 'remote';

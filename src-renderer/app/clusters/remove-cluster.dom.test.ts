@@ -17,7 +17,7 @@ function openWindow() {
     app.releaseRemoved();
   };
   list(cluster);
-  app.dialog = 'remove';
+  app.openDialog('remove', 'dev');
   return { fake, app, list };
 }
 

@@ -21,7 +21,7 @@ function openDialog(loadedSeed: LoadedSeed, hasDisabledAuth = false) {
     requests.push(input);
     return { ...cluster, loadedSeed, hasDisabledAuth };
   });
-  app.dialog = 'reset';
+  app.openDialog('reset', cluster.id);
   return { ...renderInApp(ResetClusterDialog, { app, cluster }, app), app, requests };
 }
 

@@ -19,6 +19,8 @@ export type OpenProblem =
 export class SnapshotOpener {
   opening = $state.raw<Opening | null>(null);
   problem = $state.raw<OpenProblem | null>(null);
+  /** The storage id of the cluster for which the user is opening a snapshot, if there is one. */
+  openedFrom: string | undefined;
   readonly #client: Pick<ContractClient, 'call' | 'open'>;
   readonly #onOpened: (cluster: ClusterSummary) => void;
   /** The path or file that was opened last. */
@@ -90,17 +92,23 @@ export class SnapshotOpener {
 
   #load(input: StreamInput<'snapshots.load'>, name: string): void {
     this.opening = { name, phase: 'indexing', fraction: 0 };
-    this.#task.run(this.#client, 'snapshots.load', input, {
-      onItems: (items) => {
-        for (const item of items) {
-          if (item.phase === 'opened') this.#onOpened(item.cluster);
-          else this.opening = { name, ...item };
-        }
+    const { openedFrom } = this;
+    this.#task.run(
+      this.#client,
+      'snapshots.load',
+      { ...input, openedFrom },
+      {
+        onItems: (items) => {
+          for (const item of items) {
+            if (item.phase === 'opened') this.#onOpened(item.cluster);
+            else this.opening = { name, ...item };
+          }
+        },
+        onEnd: (error) => {
+          this.opening = null;
+          if (error !== null) this.problem = { kind: 'failed', error };
+        },
       },
-      onEnd: (error) => {
-        this.opening = null;
-        if (error !== null) this.problem = { kind: 'failed', error };
-      },
-    });
+    );
   }
 }

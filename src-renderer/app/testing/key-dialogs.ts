@@ -224,6 +224,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
           kinds: { left: 'A', right: 'B', changed: 'Changed' },
           directions: [],
           product: undefined,
+          otherOrigin: null,
         },
         choice: {
           to: 'right',
@@ -231,7 +232,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
             filter: { kinds: ['changed'], text: '' },
             isAll: true,
             folders: [],
-            indexes: [],
+            keys: [],
           },
           effects: { overwrite: true },
           includesLeased: false,

@@ -14,7 +14,7 @@ import ExportClusterDialog from '../clusters/ExportClusterDialog.svelte';
 import RemoveClusterDialog from '../clusters/RemoveClusterDialog.svelte';
 import ResetClusterDialog from '../clusters/ResetClusterDialog.svelte';
 import SecureClusterDialog from '../clusters/SecureClusterDialog.svelte';
-import type { OpenDialog } from '../open-dialog.ts';
+import type { ClusterDialog } from '../open-dialog.ts';
 import LoginDialog from '../secrets/LoginDialog.svelte';
 import { cluster, clusterId, submitted, type WriteDialogCase } from './dialog-case.ts';
 import { fakeHost } from './host.ts';
@@ -29,10 +29,10 @@ function shellOf(fake: FakeClient): AppState {
 function inShell(
   fake: FakeClient,
   component: Component<{ app: AppState; cluster: typeof cluster }>,
-  name: OpenDialog,
+  name: ClusterDialog,
 ): Rendered {
   const app = shellOf(fake);
-  app.dialog = name;
+  app.openDialog(name, clusterId);
   const close = () => {
     app.dialog = null;
   };

@@ -6,6 +6,8 @@ interface Props {
   label: string;
   hideLabel?: boolean | undefined;
   options: readonly { value: T; label: string; disabled?: boolean }[];
+  /** Shown while the value is empty. It cannot be chosen. */
+  placeholder?: string | undefined;
   width?: string | undefined;
   size?: 'md' | 'sm' | undefined;
   /** Draws no box, and is only as wide as the chosen option. */
@@ -20,6 +22,7 @@ let {
   label,
   hideLabel = false,
   options,
+  placeholder,
   width,
   size = 'md',
   isQuiet = false,
@@ -29,6 +32,7 @@ let {
 }: Props = $props();
 
 const id = $props.id();
+const isEmpty = $derived(placeholder !== undefined && value === '');
 
 function changed({ currentTarget }: { currentTarget: HTMLSelectElement }): void {
   // The setter of a binding can refuse the choice, and the element must then show the value that remains.
@@ -44,9 +48,11 @@ function changed({ currentTarget }: { currentTarget: HTMLSelectElement }): void 
       {id}
       {disabled}
       bind:value
+      class:empty={isEmpty}
       data-testid={testid}
       onchange={changed}
     >
+      {#if isEmpty}<option value="" disabled hidden>{placeholder}</option>{/if}
       {#each options as option (option.value)}
         <option value={option.value} disabled={option.disabled}>{option.label}</option>
       {/each}
@@ -78,6 +84,9 @@ function changed({ currentTarget }: { currentTarget: HTMLSelectElement }): void 
     background: var(--bg-0);
     cursor: default;
     text-overflow: ellipsis;
+  }
+  select.empty {
+    color: var(--fg-3);
   }
   .quiet select {
     width: auto;

@@ -14,8 +14,8 @@ import Dialog from './Dialog.svelte';
 import { writeMessages } from './write-messages.ts';
 
 interface Props extends Omit<ComponentProps<typeof Dialog>, 'subject'> {
-  /** The cluster that is changed, if it is not the view's. */
-  cluster?: ClusterSummary | undefined;
+  /** The cluster that is changed, if it is not the view's. Null while the user has not chosen one. */
+  cluster?: ClusterSummary | null | undefined;
   /** The keys and prefixes that are changed. An empty prefix means that they can be anywhere. */
   places?: readonly KeyOrPrefix[] | undefined;
 }
@@ -23,7 +23,7 @@ interface Props extends Omit<ComponentProps<typeof Dialog>, 'subject'> {
 const { cluster, places = [], children, ...dialog }: Props = $props();
 const app = useApp();
 const w = useMessages(writeMessages);
-const target = $derived(cluster ?? app.cluster);
+const target = $derived(cluster === undefined ? app.cluster : cluster);
 </script>
 
 <Dialog {...dialog}>
@@ -40,8 +40,10 @@ const target = $derived(cluster ?? app.cluster);
       {#if target.skipsTlsVerification}<UnverifiedTls />{/if}
     {/if}
   {/snippet}
-  {#if target !== null}<LoginNotice cluster={target} text={app.i18n.t('login.formText')} />{/if}
-  <KubernetesWriteWarning cluster={target} {places} />
+  {#if target !== null}
+    <LoginNotice cluster={target} text={app.i18n.t('login.formText')} />
+    <KubernetesWriteWarning cluster={target} {places} />
+  {/if}
   {@render children()}
 </Dialog>
 

@@ -102,7 +102,7 @@ function close(): void {
   open
   title={w(`${verb}Title`)}
   {intro}
-  cluster={target}
+  cluster={target ?? null}
   places={isPreview ? places : []}
   width="680px"
   locked={run?.isWriting}
@@ -111,6 +111,7 @@ function close(): void {
 >
   {#if isPreview}
     {@render lead?.()}
+    {#if wording.otherOrigin !== null}<Notice tone="warn" testid="apply-other-origin">{wording.otherOrigin}</Notice>{/if}
     {#if isUnreliable(wording.clusters[from]?.snapshot)}<Notice tone="warn">{w('damaged')}</Notice>{/if}
     {#if wording.product !== undefined}<p class="sm dim">{w('notConsistent', { product: wording.product })}</p>{/if}
     {#if refusal !== null}<Notice tone="warn">{refusal}</Notice>{/if}
@@ -157,7 +158,7 @@ function close(): void {
         variant={run?.kinds.includes(to) && run.check?.[to].keys ? 'dangerFill' : 'primary'}
         disabled={!run?.writes || refusal !== null || !isSettled}
         testid="apply-run"
-        onclick={() => run?.run()}>{w(`${verb}Run`, { n: run?.writes ?? 0 })}</Button
+        onclick={() => run?.run()}>{verb === 'copy' && run === null ? w('copy') : w(`${verb}Run`, { n: run?.writes ?? 0 })}</Button
       >
     {:else}
       {#if run?.undoAction}<Button testid="apply-undo" onclick={() => run?.undo()}>{w('undo')}</Button>{/if}

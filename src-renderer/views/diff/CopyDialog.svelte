@@ -35,7 +35,7 @@ const TYPING_PAUSE_MS = 500;
 
 const choice: ApplyChoice = $derived({
   to: 'right',
-  selection: new Marks(true).selection({ kinds: [...DIFF_KINDS], text: '' }),
+  selection: new Marks({ isAll: true }).selection({ kinds: [...DIFF_KINDS], text: '' }),
   effects: { create: true, overwrite: false },
   includesLeased: request.isKey,
 });
@@ -55,6 +55,7 @@ $effect(() => {
 });
 
 const product = $derived(wording.clusters.left?.product);
+const hasCluster = $derived(request.right.clusterId !== '');
 let isChecked = $state(false);
 </script>
 
@@ -65,6 +66,7 @@ let isChecked = $state(false);
         value={request.right.clusterId}
         label={w('toCluster')}
         {options}
+        placeholder={w('chooseCluster')}
         width="100%"
         testid="copy-cluster"
         onchange={(clusterId) => onchoose({ clusterId, prefix, revision: '' })}
@@ -73,11 +75,15 @@ let isChecked = $state(false);
         bind:value={prefix}
         label={w(request.isKey ? 'toKey' : 'toPrefix')}
         mono
-        error={request.isReady ? null : w('sameTarget')}
+        error={request.isReady || !hasCluster ? null : w('sameTarget')}
         testid="copy-prefix"
       />
     </div>
-    {#if product !== undefined && options.length === 0}<Notice tone="warn">{w('noEtcdText')}</Notice>{/if}
+    {#if options.length === 0}
+      <Notice tone="warn">{w('noEtcdText')}</Notice>
+    {:else if !hasCluster}
+      <p class="sm dim">{w('chooseDestination')}</p>
+    {/if}
     {#if product !== undefined}<ObstacleList {client} {request} from="left" {product} bind:isChecked />{/if}
   {/snippet}
 </ApplyDialog>

@@ -55,6 +55,15 @@ const keyPx = $derived.by(() => {
 const summaryHead = $derived(sides ? `${sides.left} · ${sides.right}` : w('what'));
 const statusCells = $derived(Math.max(...Object.values(wording.kinds).map(cellsOf)));
 
+/** How many of the listed keys are selected. The marks decide until the keys have been counted. */
+const listedState = $derived.by(() => {
+  const { marks, marked, keyCount } = result;
+  if (marked === null) return marks.listedState;
+  const listed = marked.keys - marked.hidden;
+  if (listed === 0) return 'none';
+  return listed === keyCount ? 'all' : 'some';
+});
+
 export function focus(): void {
   list?.focus();
 }
@@ -95,12 +104,12 @@ function folderText(name: Uint8Array): string {
 }
 
 function stateOf(row: DiffRow | undefined): 'all' | 'some' | 'none' {
-  if (row?.kind === 'folder') return result.marks.folderState(row.name, row.keys);
+  if (row?.kind === 'folder') return result.marks.folderState(row);
   return row !== undefined && result.marks.has(row) ? 'all' : 'none';
 }
 
 function setMarks(marks: Marks | null): void {
-  if (marks === null) app.toasts.failed(w('tooManyMarks'));
+  if (marks === null || marks.isTooLarge) app.toasts.failed(w('tooManyMarks'));
   else result.setMarks(marks);
 }
 
@@ -126,8 +135,8 @@ function markRange(from: number, to: number, isNew: boolean): void {
 }
 
 function markAll(): void {
-  anchored = new Marks(true);
-  result.setMarks(anchored);
+  setMarks(result.marks.withAll(true));
+  anchored = result.marks;
 }
 
 function open(index: number): void {
@@ -226,11 +235,11 @@ function sizesOf({ left, right }: DiffEntry): string {
       <div class="cells heads" role="row">
         <span role="columnheader" class="name xs faint">
           <Checkbox
-            checked={result.marks.isAll && !result.marks.hasExceptions}
-            indeterminate={result.marks.hasExceptions}
+            checked={listedState === 'all'}
+            indeterminate={listedState === 'some'}
             label={w('selectAll')}
             testid="diff-select-all"
-            onchange={(isOn) => result.setMarks(new Marks(isOn))}
+            onchange={(isOn) => setMarks(result.marks.withAll(isOn))}
           />
           {w('key')}
         </span>

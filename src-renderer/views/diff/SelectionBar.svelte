@@ -1,7 +1,6 @@
 <script lang="ts">
 import Button from '#components/controls/Button.svelte';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
-import { DIFF_KINDS } from '#contract/diff/kinds.ts';
 import { useMessages } from '#lib/context.ts';
 import type { DiffResult } from './diff-result.svelte.ts';
 import { Marks } from './marks.ts';
@@ -20,22 +19,24 @@ const { result, wording, note, onapply }: Props = $props();
 const w = useMessages(diffMessages);
 
 const isMarked = $derived(!result.marks.isEmpty);
-const count = $derived(
-  DIFF_KINDS.reduce((sum, kind) => sum + (result.marked?.[kind].keys ?? 0), 0),
-);
+const countText = $derived.by(() => {
+  if (result.marked === null) return w('counting');
+  const { keys, hidden } = result.marked;
+  return hidden === 0 ? w('selected', { n: keys }) : w('selectedHidden', { n: keys, hidden });
+});
 </script>
 
 <div class="foot-bar">
   {#if isMarked}
     <span class="med" role="status" data-testid="diff-selected">
-      {result.marked === null ? w('counting') : w('selected', { n: count })}
+      {countText}
     </span>
     <Button size="sm" variant="quiet" onclick={() => result.setMarks(new Marks())}>{w('clear')}</Button>
     <span class="grow"></span>
   {:else}
     <span class="grow dim ell" title={note} data-testid="diff-note">{note}</span>
   {/if}
-  {#if result.rowCount}
+  {#if isMarked || result.rowCount}
     {#each wording.directions as direction (direction.to)}
       <Button
         variant={isMarked && direction.to === 'right' && !wording.clusters.left?.kubernetes ? 'primary' : 'default'}

@@ -29,6 +29,7 @@ const w = useMessages(diffMessages);
 const draft = useKeptState('sides', { of: '', form: null as Record<SideName, SideForm> | null });
 const requested = $derived({ left: request.left, right: request.right });
 const form = $derived((draft.of === route && draft.form) || requested);
+const isComplete = $derived(form.right.clusterId !== '');
 const options = $derived(
   clusters.map((cluster) => {
     const name = displayText(cluster.name);
@@ -81,6 +82,7 @@ function onsubmit(event: SubmitEvent): void {
       label={w('cluster')}
       hideLabel
       {options}
+      placeholder={w('chooseCluster')}
       width="100%"
       testid="diff-{side}-cluster"
       onchange={(clusterId) => edit(side, hasHistory(clusterId) ? { clusterId } : { clusterId, revision: '' })}
@@ -109,8 +111,8 @@ function onsubmit(event: SubmitEvent): void {
 
 <form class="sides" {onsubmit}>
   <div class="both">{@render fields('left')}{@render fields('right')}</div>
-  <IconButton icon="swap" label={w('swap')} testid="diff-swap" onclick={() => submit(form.right, form.left)} />
-  <Button type="submit" variant={request.isReady ? 'default' : 'primary'} testid="diff-run">{w('compare')}</Button>
+  <IconButton icon="swap" label={w('swap')} disabled={!isComplete} testid="diff-swap" onclick={() => submit(form.right, form.left)} />
+  <Button type="submit" variant={request.isReady ? 'default' : 'primary'} disabled={!isComplete} testid="diff-run">{w('compare')}</Button>
 </form>
 
 <style>

@@ -19,6 +19,7 @@ export function captionsOf(
   const progress = result?.isDone ? result.progress : null;
   if (result === null || progress === null) return { headline: '', notices: [], note: '' };
   const notices: Captions['notices'] = [];
+  if (wording.otherOrigin !== null) notices.push({ text: wording.otherOrigin, tone: 'warn' });
   if (Object.values(wording.clusters).some((cluster) => isUnreliable(cluster?.snapshot))) {
     notices.push({ text: w('damaged'), tone: 'warn' });
   }

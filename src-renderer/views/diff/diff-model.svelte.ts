@@ -1,13 +1,14 @@
 import type { ContractClient } from '#api/client.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import { parseScope } from '#lib/scope-param.ts';
-import { DiffResult } from './diff-result.svelte.ts';
+import { DiffResult, type ListState } from './diff-result.svelte.ts';
+import { Marks } from './marks.ts';
 import type { DiffRequest, SideForm } from './request.ts';
 
 /** A larger result is kept only for the sake of the user's selection, because the main process holds it. */
 const MAX_KEPT_DIFFERENCES = 10_000;
 
-/** Runs the comparison that the route describes. It outlives the view, because a selection belongs to one result. */
+/** Runs the comparison that the route describes. It outlives the view, so that the user can return to a selection. */
 export class DiffModel {
   result = $state.raw<DiffResult | null>(null);
   isCancelled = $state(false);
@@ -18,7 +19,7 @@ export class DiffModel {
   readonly #client: ContractClient;
   #request: DiffRequest | null = null;
   #identity = '';
-  #filter: Pick<DiffResult, 'only' | 'text'> = { only: 'all', text: '' };
+  #list: ListState = { only: 'all', text: '', marks: new Marks() };
 
   constructor(client: ContractClient) {
     this.#client = client;
@@ -35,12 +36,15 @@ export class DiffModel {
 
   /** `identity` names the stores and users of both sides. A result is never shown under another one. */
   show(request: DiffRequest, identity: string): void {
-    if (identity !== this.#identity) this.dispose();
+    if (identity !== this.#identity) {
+      this.dispose();
+      this.#list = { ...this.#list, marks: new Marks() };
+    }
     this.#identity = identity;
     if (JSON.stringify(request) !== JSON.stringify(this.#request)) {
       this.dispose();
       this.#request = request;
-      this.#filter = { only: request.only, text: '' };
+      this.#list = { only: request.only, text: '', marks: new Marks() };
     }
     if (!this.result?.isDone) this.refresh();
     else if (this.isKept && !this.result.isInUse) this.#startUpdate(this.result);
@@ -52,14 +56,14 @@ export class DiffModel {
     this.#update = null;
   }
 
-  /** Compares again, and keeps the filter. */
+  /** Compares again, and keeps the filter and the selection. */
   refresh(): void {
     this.dispose();
     this.isCancelled = false;
     if (!this.#request?.isReady) return;
     const { left, right, isKey, within } = this.#request;
     const sides = { left: sideOf(left), right: sideOf(right), isKey, within: parseScope(within) };
-    this.result = new DiffResult(this.#client, sides, this.#filter);
+    this.result = new DiffResult(this.#client, sides, this.#list);
   }
 
   cancel(): void {
@@ -95,7 +99,8 @@ export class DiffModel {
   dispose(): void {
     this.cancelUpdate();
     if (this.result === null) return;
-    this.#filter = { only: this.result.only, text: this.result.text };
+    const { only, text, marks } = this.result;
+    this.#list = { only, text, marks };
     this.result.dispose();
     this.result = null;
     this.isKept = false;

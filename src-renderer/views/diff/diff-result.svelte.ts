@@ -7,11 +7,11 @@ import type {
   DiffEntry,
   DiffFilter,
   DiffPage,
-  DiffPreview,
   DiffProgress,
   DiffSelection,
   DiffSide,
   DiffSummary,
+  SelectionStep,
   SideName,
 } from '#contract/diff/diff.ts';
 import { DIFF_KINDS, DIFF_PAGE_ROWS, type DiffKind, MAX_DIFF_MARKS } from '#contract/diff/kinds.ts';
@@ -25,6 +25,8 @@ const SUMMARIES_PER_CALL = 8;
 
 export type DiffRow = DiffPage['rows'][number];
 export type Sides = Record<SideName, DiffSide> & { isKey: boolean; within?: BulkScope | undefined };
+/** The user's filter and selection, which a new comparison of the same sides takes over. */
+export type ListState = Pick<DiffResult, 'only' | 'text' | 'marks'>;
 
 /** One comparison in the main process: its progress, the visible pages of its list, and the user's selection. */
 export class DiffResult {
@@ -34,13 +36,15 @@ export class DiffResult {
   text = $state('');
   /** Null until the first page for the current filter has arrived. */
   rowCount = $state<number | null>(null);
+  /** The number of keys that the current filter lists. */
+  keyCount = $state(0);
   opened = $state.raw<DiffEntry | null>(null);
   /** The row of the opened entry. */
   openedAt = $state(-1);
   scroll = { topPx: 0 };
   marks = $state.raw(new Marks());
-  /** The selected differences; null while they are counted, or if there are none. */
-  marked = $state.raw<DiffPreview | null>(null);
+  /** The number of selected keys, and how many of them the filter hides. Null while they are counted, or if there are none. */
+  marked = $state.raw<{ keys: number; hidden: number } | null>(null);
   readonly client: ContractClient;
   /** Loads the summaries that a page has deferred, by the indexes of their entries. */
   readonly summaries = new RowRequests<number, DiffSummary>(
@@ -52,6 +56,8 @@ export class DiffResult {
   #callError = $state.raw<unknown>(null);
   /** An empty page is being loaded. */
   readonly #pages = new SvelteMap<number, readonly DiffRow[]>();
+  /** The earlier steps of the selection when the filter was set. All pages of one list are read with the same. */
+  #listedWith: SelectionStep[];
   #listing = new AbortController();
   #counting = new AbortController();
 
@@ -59,16 +65,20 @@ export class DiffResult {
   constructor(
     client: ContractClient,
     sides: Sides,
-    filter: Pick<DiffResult, 'only' | 'text'>,
+    state: ListState,
     onsettled: () => void = () => {},
   ) {
     this.client = client;
     this.sides = sides;
-    this.only = filter.only;
-    this.text = filter.text;
+    this.only = state.only;
+    this.text = state.text;
+    this.marks = state.marks.afterLeaving(this.filter);
+    this.#listedWith = this.marks.earlier;
     this.#scan.run(client, 'diff.compare', sides, {
       onLatest: ({ isDone }) => {
-        if (isDone) void this.#load(0).then(onsettled);
+        if (!isDone) return;
+        this.setMarks(this.marks);
+        void this.#load(0).then(onsettled);
       },
       onEnd: onsettled,
     });
@@ -112,7 +122,7 @@ export class DiffResult {
 
   /** The marked differences or, without marks, all that are listed. */
   get selection(): DiffSelection {
-    return (this.marks.isEmpty ? new Marks(true) : this.marks).selection(this.filter);
+    return (this.marks.isEmpty ? new Marks({ isAll: true }) : this.marks).selection(this.filter);
   }
 
   keyOf(side: SideName, name: Uint8Array): Uint8Array {
@@ -134,9 +144,13 @@ export class DiffResult {
     }
   }
 
-  /** Also clears the marks, so that hidden keys are never applied. */
-  setFilter({ only = this.only, text = this.text }: Partial<Pick<DiffResult, 'only' | 'text'>>) {
+  /** Keeps the selection. The bar counts the selected keys that the new filter hides. */
+  setFilter({
+    only = this.only,
+    text = this.text,
+  }: Partial<Pick<DiffResult, 'only' | 'text'>>): void {
     if (only === this.only && text === this.text) return;
+    const marks = this.marks.afterLeaving(this.filter);
     this.only = only;
     this.text = text;
     this.#listing.abort();
@@ -145,7 +159,8 @@ export class DiffResult {
     this.rowCount = null;
     this.scroll.topPx = 0;
     this.opened = null;
-    this.setMarks(new Marks());
+    this.#listedWith = marks.earlier;
+    this.setMarks(marks);
     if (this.isDone) void this.#load(0);
   }
 
@@ -156,15 +171,21 @@ export class DiffResult {
     if (marks.isEmpty) return;
     this.#counting = new AbortController();
     const { signal } = this.#counting;
-    const input = { id: this.id, selection: this.selection, limit: 0 };
-    this.client.call('diff.preview', input, { signal }).then(
-      (marked) => {
+    const hidden = marks.earlier.length === 0 ? 0 : this.#count(marks.withAll(false), signal);
+    Promise.all([this.#count(marks, signal), hidden]).then(
+      ([keys, hidden]) => {
         if (signal.aborted) return;
-        if (DIFF_KINDS.some((kind) => marked[kind].keys > 0)) this.marked = marked;
+        if (keys > 0) this.marked = { keys, hidden };
         else this.marks = new Marks();
       },
       (error: unknown) => this.#fail(error, signal),
     );
+  }
+
+  async #count(marks: Marks, signal: AbortSignal): Promise<number> {
+    const input = { id: this.id, selection: marks.selection(this.filter), limit: 0 };
+    const preview = await this.client.call('diff.preview', input, { signal });
+    return DIFF_KINDS.reduce((sum, kind) => sum + preview[kind].keys, 0);
   }
 
   /** Returns the selected keys that exist on the left side, or null if there are too many to name. */
@@ -190,14 +211,16 @@ export class DiffResult {
       const input = {
         id: this.id,
         filter: this.filter,
+        earlier: this.#listedWith,
         page,
         omitsLoneHeadings: true,
         defersSummaries: true,
       };
-      const { rows, rowCount } = await this.client.call('diff.page', input, { signal });
+      const { rows, rowCount, keyCount } = await this.client.call('diff.page', input, { signal });
       if (signal.aborted) return;
       this.#pages.set(page, rows);
       this.rowCount = rowCount;
+      this.keyCount = keyCount;
       if (this.sides.isKey) this.opened ??= rows.find((row) => row.kind !== 'folder') ?? null;
       for (const other of [...this.#pages.keys()]) {
         if (Math.abs(other - page) > MAX_PAGES_KEPT / 2) this.#pages.delete(other);

@@ -1,12 +1,15 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { SnapshotInfo } from '#contract/snapshots/info.ts';
 import { utf8Encode } from '#lib/bytes.ts';
+import { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { parseScope, scopeParams } from '#lib/scope-param.ts';
 import { summary } from '#testing/fake-client.ts';
 import { Marks } from './marks.ts';
+import { diffMessages } from './messages.ts';
 import { requestOf } from './request.ts';
 import { shortSideNames } from './side-names.ts';
+import { wordingOf } from './wording.ts';
 
 it.each([
   ['/app/blue/', '/app/green/', '/app/blue/', '/app/green/'],
@@ -24,37 +27,65 @@ it.each([
   expect(shortSideNames(left, right)).toEqual(names);
 });
 
-it('compares a snapshot with its source cluster by default, showing keys only in the snapshot', () => {
-  const snapshot = summary({
-    id: 'file',
-    kind: 'snapshot',
-    snapshot: { likelyClusterId: 'b' } as SnapshotInfo,
-  });
-  const all = [
-    snapshot,
-    summary({ id: 'dev' }),
-    summary({ id: 'prod', etcdClusterId: 'b', readOnly: true }),
+describe('the cluster that a snapshot is compared with', () => {
+  const live = [
+    summary({ id: 'dev', name: 'dev' }),
+    summary({ id: 'tiny', name: 'tiny', storageId: 'tiny-2' }),
+    summary({ id: 'prod', name: 'prod', etcdClusterId: 'b', readOnly: true }),
   ];
-  const request = { only: 'left', isReady: true, right: { clusterId: 'prod' } };
-  expect(requestOf({}, snapshot, all)).toMatchObject(request);
-  expect(requestOf({}, snapshot, [snapshot]).isReady).toBe(false);
+  const w = new I18n().messages(diffMessages);
+  function open(info: Partial<SnapshotInfo>, params = {}, clusters = live) {
+    const snapshot = { likelyClusterId: 'unknown', ...info } as SnapshotInfo;
+    const file = summary({ id: 'file', kind: 'snapshot', snapshot });
+    const request = requestOf(params, file, [file, ...clusters]);
+    const { otherOrigin } = wordingOf(w, request, [file, ...clusters]);
+    return { to: request.right.clusterId, isReady: request.isReady, otherOrigin };
+  }
+
+  it.each([
+    ['the user opened it there', { openedFrom: 'tiny-2' }, 'tiny'],
+    ['a backup record names it', { backupOf: 'tiny-2' }, 'tiny'],
+    ['the IDs match', { likelyClusterId: 'b' }, 'prod'],
+  ])('is known if %s', (_, info, to) => {
+    expect(open(info)).toEqual({ to, isReady: true, otherOrigin: null });
+  });
+
+  it('is left to the user without evidence, even beside a single cluster', () => {
+    const empty = { to: '', isReady: false, otherOrigin: null };
+    expect(open({})).toEqual(empty);
+    expect(open({}, {}, live.slice(0, 1))).toEqual(empty);
+    expect(open({}, { copy: '1' }, live.slice(0, 1))).toEqual(empty);
+    // A removed cluster has left its name to a new one.
+    expect(open({ openedFrom: 'tiny-1', backupOf: 'tiny-1' })).toEqual(empty);
+    const twin = summary({ id: 'twin', etcdClusterId: 'b' });
+    expect(open({ likelyClusterId: 'b' }, {}, [...live, twin])).toEqual(empty);
+  });
+
+  it('gets a warning if the file came from another cluster', () => {
+    expect(open({ openedFrom: 'dev', backupOf: 'tiny-2' })).toEqual({
+      to: 'dev',
+      isReady: true,
+      otherOrigin: 'This snapshot came from tiny, not from dev.',
+    });
+    expect(open({ likelyClusterId: 'b' }, { to: 'dev' }).otherOrigin).toContain('from prod,');
+  });
 });
 
 it.each(['stopped', 'unreachable'] as const)(
-  'does not offer a cluster that is %s as the second side',
+  'does not offer the only other cluster if it is %s',
   (health) => {
     const [prod, dev] = [summary({ id: 'prod' }), summary({ id: 'dev', health })];
-    const offered = (...others: ClusterSummary[]) =>
-      requestOf({}, prod, [dev, prod, ...others]).right.clusterId;
-    expect(offered()).toBe('prod');
-    expect(offered(summary({ id: 'staging', readOnly: true }))).toBe('staging');
+    expect(requestOf({}, prod, [dev, prod]).right.clusterId).toBe('prod');
   },
 );
 
-it('offers another store for a copy, not a second connection to the same one', () => {
-  const prod = summary({ id: 'prod', etcdClusterId: 'b' });
-  const all = [prod, summary({ id: 'again', etcdClusterId: 'b' }), summary({ id: 'dev' })];
-  expect(requestOf({ mode: 'compare', copy: '1' }, prod, all).right.clusterId).toBe('dev');
+it('leaves the destination of a copy empty if there are several, whether or not they run', () => {
+  const prod = summary({ id: 'prod' });
+  const all = [prod, summary({ id: 'staging', health: 'unreachable' }), summary({ id: 'dev' })];
+  expect(requestOf({ copy: '1' }, prod, all)).toMatchObject({
+    right: { clusterId: '' },
+    isReady: false,
+  });
 });
 
 it('compares a past revision with its own cluster, but copies it to another', () => {
@@ -82,10 +113,24 @@ it('passes a selection through the route, below its common folder', () => {
 
 it('marks a folder except for one key', () => {
   const folder = utf8Encode('a/');
-  const entry = (index: number, name: string) => ({ index, name: utf8Encode(name) });
-  const marks = new Marks().withFolder(folder, true)?.withKeys([entry(1, 'a/y')], false);
-  const entries = [entry(0, 'a/x'), entry(1, 'a/y'), entry(2, 'a/b/x')];
-  expect(entries.map((one) => marks?.has(one))).toEqual([true, false, false]);
-  expect(marks?.folderState(folder, 2)).toBe('some');
-  expect(marks?.withFolder(folder, false)?.isEmpty).toBe(true);
+  const entry = (name: string) => ({ name: utf8Encode(name) });
+  const marks = new Marks().withFolder(folder, true).withKeys([entry('a/y')], false);
+  const entries = ['a/x', 'a/y', 'a/b/x'].map(entry);
+  expect(entries.map((one) => marks.has(one))).toEqual([true, false, false]);
+  expect(marks.folderState({ name: folder, keys: 2, selected: 0 })).toBe('some');
+  expect(marks.withFolder(folder, false).isEmpty).toBe(true);
+});
+
+it('shows the marks from an earlier filter, until they are changed or cleared', () => {
+  const folder = { name: utf8Encode('a/'), keys: 2, selected: 1 };
+  const x = { name: utf8Encode('a/x'), isSelected: true as const };
+  const y = { name: utf8Encode('a/y') };
+  const marks = new Marks().withAll(true).afterLeaving({ kinds: ['left'], text: '' });
+  const shown = (one: Marks) => [one.has(x), one.has(y), one.folderState(folder)];
+  expect(shown(marks)).toEqual([true, false, 'some']);
+  expect(shown(marks.withKeys([y], true))).toEqual([true, true, 'all']);
+  expect(shown(marks.withKeys([x], false))).toEqual([false, false, 'none']);
+  expect(shown(marks.withFolder(folder.name, false))).toEqual([false, false, 'none']);
+  expect(shown(new Marks())).toEqual([false, false, 'none']);
+  expect([marks.isEmpty, marks.isPicked]).toEqual([false, false]);
 });

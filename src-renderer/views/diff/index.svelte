@@ -121,8 +121,8 @@ function narrow(prefix: string, isPrefix: boolean): void {
 function startApply({ to }: Direction, entry?: DiffEntry): void {
   if (result === null) return;
   model.cancelUpdate();
-  const one = entry && new Marks().withKeys([entry], true)?.selection(result.filter);
-  const isPicked = entry !== undefined || !(result.marks.isEmpty || result.marks.isAll);
+  const one = entry && new Marks().withKeys([entry], true).selection(result.filter);
+  const isPicked = entry !== undefined || result.marks.isPicked;
   const from = to === 'left' ? 'right' : 'left';
   const source = wording.clusters[from];
   checked = source?.product === undefined || isPicked ? null : { from, product: source.product };
@@ -139,7 +139,9 @@ function startApply({ to }: Direction, entry?: DiffEntry): void {
 
 function closeDialog(hasWritten: boolean): void {
   choice = null;
-  if (hasWritten) model.refresh();
+  if (!hasWritten) return;
+  model.result?.setMarks(new Marks());
+  model.refresh();
 }
 
 /** Returns to the keys. A migration from ZooKeeper or Consul continues with a comparison, which verifies it. */
@@ -180,9 +182,13 @@ function closeCopy(hasWritten: boolean): void {
     {#if request.isSame}
       <div role="status"><EmptyState title={w('sameSidesTitle')} text={w('sameSidesText')} /></div>
     {:else if !request.isReady}
-      {@const isAlone = clusters !== null && !clusters.some((other) => can(other, 'write'))}
-      {@const aloneText = can(cluster, 'etcd') ? 'noLiveText' : 'noEtcdText'}
-      <EmptyState title={w('chooseTitle')} text={w(isAlone ? aloneText : 'chooseText')} />
+      {#if clusters !== null && !clusters.some((other) => can(other, 'write'))}
+        <EmptyState title={w('chooseTitle')} text={w(can(cluster, 'etcd') ? 'noLiveText' : 'noEtcdText')} />
+      {:else if isLoaded && wording.clusters.left?.snapshot !== undefined}
+        <EmptyState title={w('chooseOriginTitle')} text={w('chooseOriginText')} testid="diff-choose-origin" />
+      {:else}
+        <EmptyState title={w('chooseTitle')} text={w('chooseText')} />
+      {/if}
     {:else if result === null}
       <ScanState {model} onchoose={narrow} />
     {:else}

@@ -1,72 +1,133 @@
-import type { DiffEntry, DiffFilter, DiffSelection } from '#contract/diff/diff.ts';
-import { folderOf, MAX_DIFF_MARKS } from '#contract/diff/kinds.ts';
+import type {
+  DiffEntry,
+  DiffFilter,
+  DiffFolder,
+  DiffSelection,
+  SelectionStep,
+} from '#contract/diff/diff.ts';
+import { folderOf, MAX_DIFF_MARKS, MAX_SELECTION_STEPS } from '#contract/diff/kinds.ts';
 
-type Entry = Pick<DiffEntry, 'index' | 'name'>;
+type Entry = Pick<DiffEntry, 'name' | 'isSelected'>;
+type Mark = SelectionStep['keys'][number];
+type Extent = 'all' | 'some' | 'none';
 
-/** An immutable selection of differences. It stores only exceptions, so "all but three" of a million is small. */
+interface MarkState {
+  /** What was selected under other filters. The rows of the list report its result. */
+  earlier: SelectionStep[];
+  /** The state of all listed keys. Null leaves them as `earlier` has them. */
+  isAll: boolean | null;
+  /** The folders whose keys override `isAll`, by their name in hex. */
+  folders: ReadonlyMap<string, Mark>;
+  /** The keys that differ from their folder, by their name in hex, with the folder's name in hex. */
+  keys: ReadonlyMap<string, Mark & { folder: string }>;
+}
+
+const NOTHING: MarkState = { earlier: [], isAll: null, folders: new Map(), keys: new Map() };
+
+/**
+ * An immutable selection of differences. It stores only exceptions, so "all but three" of a million is small. A change
+ * applies only to the keys that the current filter lists.
+ */
 export class Marks {
-  readonly isAll: boolean;
-  /** The folders whose keys differ from `isAll`, by their name in hex. */
-  readonly #folders: ReadonlyMap<string, Uint8Array>;
-  /** The keys that differ from their folder, by index, with the folder's name in hex. */
-  readonly #keys: ReadonlyMap<number, string>;
+  readonly #state: MarkState;
 
-  constructor(
-    isAll = false,
-    folders: ReadonlyMap<string, Uint8Array> = new Map(),
-    keys: ReadonlyMap<number, string> = new Map(),
-  ) {
-    this.isAll = isAll;
-    this.#folders = folders;
-    this.#keys = keys;
+  constructor(state: Partial<MarkState> = {}) {
+    this.#state = { ...NOTHING, ...state };
   }
 
-  get hasExceptions(): boolean {
-    return this.#folders.size + this.#keys.size > 0;
+  get earlier(): SelectionStep[] {
+    return this.#state.earlier;
   }
 
   get isEmpty(): boolean {
-    return !this.isAll && !this.hasExceptions;
+    return this.earlier.length === 0 && !this.#state.isAll && !this.#hasExceptions;
   }
 
-  has({ index, name }: Entry): boolean {
-    return this.#isFolderOn(folderOf(name).toHex()) !== this.#keys.has(index);
+  /** Whether the user has chosen keys or folders, as opposed to none or to an entire list. */
+  get isPicked(): boolean {
+    return !this.isEmpty && ![...this.earlier, this.#state].some(({ isAll }) => isAll);
   }
 
-  /** `keys` is the number of keys in the folder. */
-  folderState(name: Uint8Array, keys: number): 'all' | 'some' | 'none' {
+  /** Whether the selection exceeds a limit of the contract, or would after the next change of the filter. */
+  get isTooLarge(): boolean {
+    const { earlier, folders, keys } = this.#state;
+    return (
+      earlier.length >= MAX_SELECTION_STEPS || Math.max(folders.size, keys.size) > MAX_DIFF_MARKS
+    );
+  }
+
+  /** How many of the listed keys are selected, as far as that is known without counting. */
+  get listedState(): Extent {
+    if (this.#hasExceptions) return 'some';
+    return this.#state.isAll ? 'all' : 'none';
+  }
+
+  has(entry: Entry): boolean {
+    return this.#state.keys.get(entry.name.toHex())?.isOn ?? this.#defaultOf(entry);
+  }
+
+  folderState({ name, keys, selected }: Omit<DiffFolder, 'kind'>): Extent {
     const folder = name.toHex();
-    const exceptions = [...this.#keys.values()].filter((other) => other === folder).length;
-    if (exceptions > 0 && exceptions !== keys) return 'some';
-    return this.#isFolderOn(folder) === (exceptions === 0) ? 'all' : 'none';
-  }
-
-  /** Returns null if there would be too many exceptions. */
-  withKeys(entries: readonly Entry[], isOn: boolean): Marks | null {
-    const keys = new Map(this.#keys);
-    for (const { index, name } of entries) {
-      const folder = folderOf(name).toHex();
-      if (this.#isFolderOn(folder) === isOn) keys.delete(index);
-      else keys.set(index, folder);
+    const isOn = this.#stateOfFolder(folder);
+    let count = isOn === null ? selected : Number(isOn) * keys;
+    for (const key of this.#state.keys.values()) {
+      if (key.folder === folder) count += key.isOn ? 1 : -1;
     }
-    return keys.size > MAX_DIFF_MARKS ? null : new Marks(this.isAll, this.#folders, keys);
+    if (count === 0) return 'none';
+    return count === keys ? 'all' : 'some';
   }
 
-  withFolder(name: Uint8Array, isOn: boolean): Marks | null {
+  withAll(isAll: boolean): Marks {
+    return new Marks({ earlier: this.earlier, isAll });
+  }
+
+  withKeys(entries: readonly Entry[], isOn: boolean): Marks {
+    const keys = new Map(this.#state.keys);
+    for (const entry of entries) {
+      const { name } = entry;
+      if (this.#defaultOf(entry) === isOn) keys.delete(name.toHex());
+      else keys.set(name.toHex(), { name, isOn, folder: folderOf(name).toHex() });
+    }
+    return new Marks({ ...this.#state, keys });
+  }
+
+  withFolder(name: Uint8Array, isOn: boolean): Marks {
     const folder = name.toHex();
-    const folders = new Map(this.#folders);
-    if (isOn === this.isAll) folders.delete(folder);
-    else folders.set(folder, name);
-    const keys = new Map([...this.#keys].filter(([, other]) => other !== folder));
-    return folders.size > MAX_DIFF_MARKS ? null : new Marks(this.isAll, folders, keys);
+    const folders = new Map(this.#state.folders);
+    if (isOn === this.#stateOfAll) folders.delete(folder);
+    else folders.set(folder, { name, isOn });
+    const keys = new Map([...this.#state.keys].filter(([, key]) => key.folder !== folder));
+    return new Marks({ ...this.#state, folders, keys });
+  }
+
+  /** Returns the same selection for the list that replaces the one with this filter. */
+  afterLeaving(filter: DiffFilter): Marks {
+    if (this.isEmpty) return new Marks();
+    if (this.#state.isAll === null && !this.#hasExceptions) return this;
+    const { earlier: _, ...step } = this.selection(filter);
+    return new Marks({ earlier: [...this.earlier, step] });
   }
 
   selection(filter: DiffFilter): DiffSelection {
-    const { isAll } = this;
-    return { filter, isAll, folders: [...this.#folders.values()], indexes: [...this.#keys.keys()] };
+    const { earlier, isAll, folders, keys } = this.#state;
+    const named = [...keys.values()].map(({ name, isOn }) => ({ name, isOn }));
+    return { earlier, filter, isAll, folders: [...folders.values()], keys: named };
   }
 
-  #isFolderOn(folder: string): boolean {
-    return this.isAll !== this.#folders.has(folder);
+  get #hasExceptions(): boolean {
+    return this.#state.folders.size + this.#state.keys.size > 0;
+  }
+
+  /** Null if each row has its own state. The rows' states are outdated once the selection has been cleared. */
+  get #stateOfAll(): boolean | null {
+    return this.#state.isAll ?? (this.earlier.length === 0 ? false : null);
+  }
+
+  #stateOfFolder(folder: string): boolean | null {
+    return this.#state.folders.get(folder)?.isOn ?? this.#stateOfAll;
+  }
+
+  #defaultOf({ name, isSelected }: Entry): boolean {
+    return this.#stateOfFolder(folderOf(name).toHex()) ?? isSelected === true;
   }
 }

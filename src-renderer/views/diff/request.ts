@@ -3,8 +3,9 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { DIFF_KINDS, type DiffKind } from '#contract/diff/kinds.ts';
 import type { ViewParams } from '#lib/view.ts';
+import { ownerOf } from './snapshot-origin.ts';
 
-/** A side as the user types it. An empty revision is the current one. */
+/** A side as the user types it. An empty revision is the current one, and an empty cluster is still to be chosen. */
 export interface SideForm {
   clusterId: string;
   prefix: string;
@@ -38,11 +39,13 @@ export function requestOf(
   const extent = { isKey: key !== undefined, within: params.within ?? '' };
   // A past revision is compared with the present of its own cluster, unless it is to be copied or restored elsewhere.
   const isPast = rev !== '' && !isFrozen && params.copy === undefined;
-  const offered = isPast ? from : counterpartOf(cluster, clusters).id;
+  const source = clusters.find(({ id }) => id === from) ?? cluster;
+  const offered = isPast ? from : counterpartOf(source, clusters);
   const { to = offered, toPrefix = prefix, toRev = '' } = params;
   const right = { clusterId: to, prefix: toPrefix, revision: toRev };
   const isDistinct = from !== to || prefix !== toPrefix || rev !== toRev;
-  const isChosen = isFrozen || params.to !== undefined || params.copy !== undefined;
+  const isRequested = isFrozen || params.to !== undefined || params.copy !== undefined;
+  const isChosen = isRequested && to !== '';
   const isRecovery =
     can(cluster, 'snapshot') && from === cluster.id && key === undefined && !params.copy;
   const shown = only ?? (isRecovery ? 'left' : 'all');
@@ -63,19 +66,14 @@ export function paramsOf(left: SideForm, right: SideForm, isKey: boolean): ViewP
 }
 
 /**
- * Returns the live cluster to offer first, preferably a running one. The same store ranks higher for a snapshot, and
- * lower for a live cluster, where it is usually a second connection. If no other one runs, a live cluster offers itself.
+ * Returns the id of the cluster that the second side starts with, or '' if the user has to choose. A snapshot needs
+ * evidence. Any other source gets the only other cluster, or itself if that does not run or does not exist.
  */
-function counterpartOf(cluster: ClusterSummary, all: readonly ClusterSummary[]): ClusterSummary {
-  const sameStore = can(cluster, 'write') ? -2 : 2;
-  const ownId = cluster.snapshot?.likelyClusterId ?? cluster.etcdClusterId;
-  const rank = (other: ClusterSummary) =>
-    (isRunning(other) ? 4 : 0) +
-    (other.etcdClusterId !== undefined && other.etcdClusterId === ownId ? sameStore : 0) +
-    (other.readOnly ? 0 : 1);
-  const live = all.filter((other) => other.id !== cluster.id && can(other, 'write'));
-  const offered = can(cluster, 'write') ? live.filter(isRunning) : live;
-  return offered.toSorted((a, b) => rank(b) - rank(a))[0] ?? cluster;
+function counterpartOf(source: ClusterSummary, all: readonly ClusterSummary[]): string {
+  if (source.snapshot !== undefined) return ownerOf(source.snapshot, all)?.id ?? '';
+  const [other, ...more] = all.filter((one) => one.id !== source.id && can(one, 'write'));
+  if (more.length > 0) return '';
+  return other !== undefined && isRunning(other) ? other.id : source.id;
 }
 
 function isRunning({ health }: ClusterSummary): boolean {

@@ -10,6 +10,7 @@ import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import type { diffMessages } from './messages.ts';
 import type { DiffRequest } from './request.ts';
 import { shortSideNames } from './side-names.ts';
+import { originsOf } from './snapshot-origin.ts';
 
 /** A side that differences can be applied to. */
 export interface Direction {
@@ -32,6 +33,8 @@ export interface Wording {
   directions: Direction[];
   /** "ZooKeeper" or "Consul" if a side is one, which has neither revisions nor leases. */
   product: string | undefined;
+  /** The warning that one side is a snapshot of another cluster than the other side, or null. */
+  otherOrigin: string | null;
 }
 
 export function wordingOf(
@@ -74,5 +77,22 @@ export function wordingOf(
       refusal: clusters[to]?.readOnly ? w('readOnly', { name: clusters[to].name }) : null,
     }));
   const store = clusters.left?.product ?? clusters.right?.product;
-  return { verb, clusters, sides, kinds, directions, product: store && PRODUCT_NAMES[store] };
+  const otherOrigin =
+    otherOriginText(w, clusters.left, clusters.right, all) ??
+    otherOriginText(w, clusters.right, clusters.left, all);
+  const product = store && PRODUCT_NAMES[store];
+  return { verb, clusters, sides, kinds, directions, product, otherOrigin };
+}
+
+function otherOriginText(
+  w: MessageLookup<typeof diffMessages.en>,
+  source: ClusterSummary | undefined,
+  target: ClusterSummary | undefined,
+  all: readonly ClusterSummary[],
+): string | null {
+  if (source?.snapshot === undefined || target === undefined || !can(target, 'write')) return null;
+  const origins = originsOf(source.snapshot, all);
+  if (origins.length === 0 || origins.includes(target)) return null;
+  const origin = origins.map(({ name }) => displayText(name)).join(' / ');
+  return w('otherOrigin', { origin, name: displayText(target.name) });
 }

@@ -224,7 +224,7 @@ $effect(() => {
         <Button testid="edit-connection" onclick={() => app.editConnection(cluster.id)}>{w('editConnection')}</Button>
         <RetryButton {client} clusterId={cluster.id} />
       {:else if can(cluster, 'etcd')}
-        <Button testid="connect-client" onclick={() => app.connectClient()}>{w('connectClient')}</Button>
+        <Button testid="connect-client" onclick={() => app.connectClient(cluster.id)}>{w('connectClient')}</Button>
       {/if}
       {#if overview !== null}<MoreButton label={w('more')} items={menuItems} testid="overview-more" />{/if}
     </div>

@@ -217,7 +217,7 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
     <Notice>
       {w('notSecure')}
       {#snippet action()}
-        <Button size="sm" icon="shield" testid="users-secure" onclick={() => app.secureCluster()}>{w('secure')}</Button>
+        <Button size="sm" icon="shield" testid="users-secure" onclick={() => app.secureCluster(cluster.id)}>{w('secure')}</Button>
       {/snippet}
     </Notice>
   {/if}

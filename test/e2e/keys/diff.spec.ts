@@ -70,6 +70,57 @@ test('Compare lists the changes since an entry of History, keeps a selection and
   await expect(rows).toHaveText([/theirs/, /Added/]);
 });
 
+test('a selection in Compare survives other tabs and filters, and only it is applied', async ({
+  page,
+  target: { client },
+}) => {
+  const [from, to] = ['/config/staging/eu-west-1/', '/config/production/eu-west-1/'];
+  for (const service of ['checkout', 'payments']) {
+    for (const name of ['log-level', 'timeout-ms']) {
+      await client.put(`${from}${service}/${name}`, 'staged');
+      await client.put(`${to}${service}/${name}`, 'live');
+    }
+  }
+  await client.put(`${from}search/replicas`, 'staged');
+  await goTo(page, 'diff');
+  await page.getByTestId('diff-left-prefix').fill(from);
+  await page.getByTestId('diff-right-prefix').fill(to);
+  await page.getByTestId('diff-run').click();
+  const rows = page.getByTestId('diff-row');
+  const [bar, filter] = [page.getByTestId('diff-selected'), page.getByTestId('diff-filter')];
+
+  await rows.filter({ hasText: 'replicas' }).getByRole('checkbox').check();
+  await page.getByRole('tab', { name: 'Different' }).click();
+  await expect(bar).toHaveText('1 selected, including 1 hidden by the tab or filter');
+  await filter.fill('timeout');
+  await expect(rows).toHaveCount(2);
+  await page.getByTestId('diff-select-all').check();
+  await expect(bar).toHaveText('3 selected, including 1 hidden by the tab or filter');
+  await filter.fill('payments');
+  await expect(rows).toHaveText([/log-level/, /timeout-ms/]);
+  await expect(rows.first().getByRole('checkbox')).not.toBeChecked();
+  await expect(rows.last().getByRole('checkbox')).toBeChecked();
+  await rows.last().getByText('Different').click();
+  await screenshots(page, 'diff-hidden-selection');
+  await rows.last().getByRole('checkbox').uncheck();
+  // A new difference moves the others down, and is not selected.
+  await client.put(`${from}cart/log-level`, 'staged');
+  await page.getByTestId('diff-refresh').click();
+  await expect(page.getByTestId('diff-say')).toContainText('6 keys differ');
+  await filter.fill('no such key');
+  await expect(bar).toHaveText('2 selected, including 2 hidden by the tab or filter');
+
+  await page.getByTestId('diff-apply-right').click();
+  await applyAndClose(page, 'Changed 2 keys.');
+  expect(Object.fromEntries(await client.local(to))).toEqual({
+    [`${to}checkout/log-level`]: 'live',
+    [`${to}checkout/timeout-ms`]: 'staged',
+    [`${to}payments/log-level`]: 'live',
+    [`${to}payments/timeout-ms`]: 'live',
+    [`${to}search/replicas`]: 'staged',
+  });
+});
+
 test(
   'Select all in Compare includes the differences that are not loaded',
   inFull,
@@ -146,6 +197,10 @@ test.describe('Compare with a second cluster', inFull, () => {
       await page.getByTestId('snapshot-path').fill(file);
       await page.keyboard.press('Enter');
       await page.getByTestId('snapshot-gone').click();
+      // Nothing ties this file to a cluster, not even to the only one.
+      await expect(page.getByTestId('diff-choose-origin')).toBeVisible();
+      await page.getByTestId('diff-right-cluster').selectOption('dev');
+      await page.getByTestId('diff-run').click();
       await expect(page.getByTestId('diff-say')).toContainText('1 key is gone from dev');
       await screenshots(page, 'diff-snapshot');
       await page.getByTestId('diff-row-restore').click();

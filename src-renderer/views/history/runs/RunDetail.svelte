@@ -78,7 +78,7 @@ function choose(): void {
     {#if isCut}
       <Notice tone="warn" testid="history-run-cut">
         {w('runCut', { revision: compactedAt })}
-        {#snippet action()}<Button size="sm" onclick={() => app.openSnapshot()}>{w('openBackup')}</Button>{/snippet}
+        {#snippet action()}<Button size="sm" onclick={() => app.openBackup(cluster)}>{w('openBackup')}</Button>{/snippet}
       </Notice>
     {:else if !isReading && row.isMinimum}
       <Notice tone="warn" testid="history-run-unknown">{w('runUnknown')}</Notice>

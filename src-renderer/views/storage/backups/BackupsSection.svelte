@@ -72,7 +72,7 @@ const restores: MenuItem[] = $derived([
     icon: 'server',
     run: () => (opened = 'inPlace'),
   },
-  { id: 'restore-keys', label: w('restoreKeys'), icon: 'key', run: () => app.openSnapshot() },
+  { id: 'restore-keys', label: w('restoreKeys'), icon: 'key', run: () => app.openBackup(cluster) },
 ]);
 
 const age = (atMs: number): string =>

@@ -78,7 +78,7 @@ export async function applyDifferences(scene: Scene): Promise<void> {
   await createKeys(scene, [...sources, ...chooseExisting(scene, targets)]);
   const toSide = (folder: string) => ({ clusterId, prefix: Buffer.from(prefix + folder) });
   const kinds = [...DIFF_KINDS];
-  const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], indexes: [] };
+  const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], keys: [] };
   const apply = async (id: string): Promise<Outcome> => {
     const input = { id, to: 'right', selection, kinds, skipsLeased: false } as const;
     return toOutcome(await scene.collect('diff.apply', input));

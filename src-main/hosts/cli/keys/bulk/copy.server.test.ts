@@ -79,7 +79,7 @@ describe.runIf(hasEtcd)('a copy', () => {
       right: { clusterId, prefix: bytes('/c/') },
     };
     const kinds: DiffKind[] = flags.includes('--overwrite') ? ['left', 'changed'] : ['left'];
-    const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], indexes: [] };
+    const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], keys: [] };
     const leases = {
       skipsLeased: flags.includes('--skip-leased'),
       keepsLeases: flags.includes('--keep-leases') || undefined,

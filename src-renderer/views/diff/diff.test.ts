@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { SnapshotInfo } from '#contract/snapshots/info.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { I18n } from '#lib/i18n/i18n.svelte.ts';

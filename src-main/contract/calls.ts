@@ -16,6 +16,7 @@ import { DIAGNOSIS_CALLS } from './diagnosis/diagnosis.ts';
 import { DIFF_CALLS } from './diff/diff.ts';
 import { HISTORY_CALLS } from './history/history.ts';
 import { KEY_BULK_CALLS } from './keys/bulk.ts';
+import { DELETED_KEY_CALLS } from './keys/deleted.ts';
 import { KEY_CALLS } from './keys/keys.ts';
 import { KEY_LEVEL_CALLS } from './keys/level.ts';
 import { KEY_OPERATION_CALLS } from './keys/operations.ts';
@@ -23,7 +24,6 @@ import { KEY_PAST_CALLS } from './keys/past.ts';
 import { KEY_SAVE_CALLS } from './keys/save.ts';
 import { KEY_PREVIEW_CALLS } from './keys/search.ts';
 import { KEY_TRANSFER_CALLS } from './keys/transfer.ts';
-import { KEY_TRASH_CALLS } from './keys/trash.ts';
 import { KEY_TXN_CALLS } from './keys/txn.ts';
 import { KUBERNETES_STORE_CALLS } from './kubernetes/kubernetes-store.ts';
 import { LEASE_CALLS } from './leases/leases.ts';
@@ -54,7 +54,7 @@ export const CALLS = {
   ...KEY_LEVEL_CALLS,
   ...KEY_PAST_CALLS,
   ...KEY_PREVIEW_CALLS,
-  ...KEY_TRASH_CALLS,
+  ...DELETED_KEY_CALLS,
   ...KEY_TXN_CALLS,
   ...KEY_SAVE_CALLS,
   ...KEY_BULK_CALLS,

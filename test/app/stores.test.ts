@@ -164,7 +164,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     const port = await client.call('keys.get', { clusterId, key: bytes('/db/port') });
     expect(text(port?.value)).toBe('5432');
     await expect(
-      client.call('keys.trash', { clusterId, prefix: bytes('/') }),
+      client.call('keys.deleted', { clusterId, prefix: bytes('/') }),
     ).rejects.toMatchObject({ code: 'Unsupported' });
     await client.call('clusters.remove', { clusterId, deleteData: false });
     expect(await client.call('clusters.list', {})).toEqual([]);

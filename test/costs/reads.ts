@@ -221,7 +221,7 @@ export const READS: Read[] = [
   })),
   stream('keys.search', { prefix: ALL, mode: 'contains', text: 'config' }),
   stream('keys.sort', { prefix: ALL, mode: 'contains', order: { by: 'size', isDescending: true } }),
-  call('keys.trash', { prefix: APP }),
+  call('keys.deleted', { prefix: APP }),
   call('keys.undoCheck', operation),
   call('kubernetesStore.find', {}),
   stream('kubernetesStore.inventory', { store: '/registry/' }),

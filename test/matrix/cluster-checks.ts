@@ -220,7 +220,7 @@ async function reportsPermissionDenied(scene: Scene): Promise<void> {
     await expect(scene.call('keys.get', { key })).rejects.toMatchObject(refused);
     await expect(scene.call('keys.put', { key, value: key })).rejects.toMatchObject(refused);
     await expect(scene.call('keys.deletions', { key })).rejects.toMatchObject(refused);
-    await expect(scene.call('keys.trash', { prefix: key })).rejects.toMatchObject(refused);
+    await expect(scene.call('keys.deleted', { prefix: key })).rejects.toMatchObject(refused);
     return performance.now() - startedAtMs;
   };
   // A busy machine may slow one attempt, but waiting for a timeout would slow both.

@@ -182,8 +182,8 @@ async function showsHistory(scene: Scene): Promise<void> {
   const { revision } = await scene.call('keys.delete', { keys: [key('past/a')] });
   const deletions = await scene.call('keys.deletions', { key: key('past/a') });
   expect(deletions).toMatchObject({ revisions: [revision], isComplete: true });
-  const trash = await scene.call('keys.trash', { prefix: prefix('past/') });
-  expect(trash).toMatchObject({ keys: [{ deletedRevision: revision }], isComplete: true });
+  const deletedKeys = await scene.call('keys.deleted', { prefix: prefix('past/') });
+  expect(deletedKeys).toMatchObject({ keys: [{ deletedRevision: revision }], isComplete: true });
   const old = await scene.call('keys.get', { key: key('past/a'), revision: revision - 1 });
   expect(text(old?.value)).toBe('3');
   const bounds = await scene.call('keys.bounds', { prefix: prefix('past/') });

@@ -32,7 +32,7 @@ describe.skipIf(!hasEtcd)('a long history', inFull, () => {
     };
     const listDeleted = async (prefix: string) => {
       const input = { clusterId, prefix: bytes(prefix), ifExpensive: 'refuse' } as const;
-      const { keys, isComplete } = await client.call('keys.trash', input);
+      const { keys, isComplete } = await client.call('keys.deleted', input);
       return [keys.map(({ key }) => text(key)), isComplete];
     };
     expect(await readOld('/config/')).toEqual([5, 4]);

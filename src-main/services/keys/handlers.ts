@@ -1,11 +1,11 @@
 import type { Clock } from '#base/clock.ts';
+import type { DELETED_KEY_CALLS } from '#contract/keys/deleted.ts';
 import type { KEY_CALLS } from '#contract/keys/keys.ts';
 import type { KEY_LEVEL_CALLS } from '#contract/keys/level.ts';
 import type { KEY_LIVE_STREAMS } from '#contract/keys/live.ts';
 import type { KEY_PAST_CALLS } from '#contract/keys/past.ts';
 import type { KEY_SAVE_CALLS } from '#contract/keys/save.ts';
 import type { KEY_PREVIEW_CALLS, KEY_SEARCH_STREAMS } from '#contract/keys/search.ts';
-import type { KEY_TRASH_CALLS } from '#contract/keys/trash.ts';
 import type { KEY_TXN_CALLS } from '#contract/keys/txn.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
@@ -20,9 +20,9 @@ import { runTxn } from './key-txn.ts';
 import { countKeys, getKey } from './keys.ts';
 import { KeyFollower } from './live/key-follower.ts';
 import type { PageEnds } from './page-ends.ts';
+import { listDeletedKeys } from './revisions/deleted-keys.ts';
 import { historyBounds } from './revisions/history-bounds.ts';
 import { getRetainedKey, keyDeletions, keyHistory } from './revisions/key-history.ts';
-import { keyTrash } from './revisions/key-trash.ts';
 import { type OpenCopy, replayPolicy } from './revisions/replay-policy.ts';
 import { saveChanges } from './save-changes.ts';
 import { openSearch, sizeOfSearch } from './search/key-search.ts';
@@ -37,7 +37,7 @@ type Names = keyof (typeof KEY_CALLS &
   typeof KEY_PREVIEW_CALLS &
   typeof KEY_SAVE_CALLS &
   typeof KEY_SEARCH_STREAMS &
-  typeof KEY_TRASH_CALLS &
+  typeof DELETED_KEY_CALLS &
   typeof KEY_TXN_CALLS);
 
 interface KeysCluster extends EditCluster {
@@ -74,10 +74,10 @@ export function keyHandlers(
           input,
         ]);
       },
-      'keys.trash': (input, { signal }) => {
+      'keys.deleted': (input, { signal }) => {
         const { etcd, storage } = cluster(input);
         const policy = replayPolicy(input, storage);
-        return keyTrash(etcd, input, { signal, policy }, clock(input));
+        return listDeletedKeys(etcd, input, { signal, policy }, clock(input));
       },
       'keys.bounds': (input, context) =>
         historyBounds(etcd(input), cluster(input).storage.compactRevision, context, input.prefix),

@@ -15,9 +15,9 @@ import { setRole } from '../users/role-changes.ts';
 import { addUser } from '../users/user-changes.ts';
 import { BulkOperations } from './bulk/bulk-operations.ts';
 import { listKeys } from './key-list.ts';
+import { listDeletedKeys } from './revisions/deleted-keys.ts';
 import { replayDeletions } from './revisions/deletion-search.ts';
 import { historyBounds } from './revisions/history-bounds.ts';
-import { keyTrash } from './revisions/key-trash.ts';
 
 let server: TestMember;
 let etcd: EtcdConnection;
@@ -104,10 +104,10 @@ describe.skipIf(!hasEtcd)('a user with permissions on only one prefix', () => {
     const key = Buffer.from('/app/gone');
     await put('/app/gone');
     await etcd.deleteRange({ key });
-    const trash = (prefix: string) =>
-      keyTrash(etcd, { clusterId: 'c', prefix: Buffer.from(prefix) }, {});
-    expect((await trash('/app/g')).keys.map((one) => `${one.key}`)).toEqual(['/app/gone']);
-    await expect(trash('/other/')).rejects.toMatchObject({ code: 'PermissionDenied' });
+    const deletedIn = (prefix: string) =>
+      listDeletedKeys(etcd, { clusterId: 'c', prefix: Buffer.from(prefix) }, {});
+    expect((await deletedIn('/app/g')).keys.map((one) => `${one.key}`)).toEqual(['/app/gone']);
+    await expect(deletedIn('/other/')).rejects.toMatchObject({ code: 'PermissionDenied' });
     // The user may read the first key of the range, but not the rest.
     const range = { key, rangeEnd: Buffer.from('0') };
     await expect(replayDeletions(etcd, range, () => {}, {})).rejects.toMatchObject({
@@ -134,7 +134,7 @@ describe.skipIf(!hasEtcd)('a user with permissions on only one prefix', () => {
       const { rows, next } = await list(Buffer.from('/one/key\0'));
       expect([rows.map((row) => `${row.key}`), next]).toEqual([['/one/key'], null]);
       await all.deleteRange({ key });
-      const { keys } = await keyTrash(mine, { clusterId: 'c', prefix: key }, {});
+      const { keys } = await listDeletedKeys(mine, { clusterId: 'c', prefix: key }, {});
       expect(keys.map((one) => `${one.key}`)).toEqual(['/one/key']);
     } finally {
       all.dispose();

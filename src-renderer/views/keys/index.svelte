@@ -126,7 +126,8 @@ const actions: KeysActions = {
     else if (opened.key !== null) menus.toggleStar(opened.key, 'starred');
   },
   past: () => (model.past === null ? model.openPast() : returnToList()),
-  trash: () => openHistory({ only: 'deletions', prefix: displayBytes(browser.results.prefix) }),
+  showDeleted: () =>
+    openHistory({ only: 'deletions', prefix: displayBytes(browser.results.prefix) }),
   operations: () => openHistory({ only: 'own' }),
   txn: () => (panel === 'txn' ? returnToList() : model.openTxn()),
   kind: () => {

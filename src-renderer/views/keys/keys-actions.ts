@@ -14,7 +14,7 @@ export interface KeysActions {
   refresh(): void;
   star(): void;
   past(): void;
-  trash(): void;
+  showDeleted(): void;
   operations(): void;
   txn(): void;
   kind(): void;
@@ -42,7 +42,8 @@ export function useKeysActions(actions: KeysActions): {
   const pastMessages = useMessages(keysPastMessages);
   const transferMessages = useMessages(keysTransferMessages);
   const txnMessages = useMessages(keysTxnMessages);
-  const { create, refresh, focusSearch, past, trash, exportKeys, importKeys, txn, kind } = actions;
+  const { create, refresh, focusSearch, past, showDeleted, exportKeys, importKeys, txn, kind } =
+    actions;
   const { operations } = actions;
   const entries: ActionEntry[] = [
     { keys: '/', label: () => w('searchLabel'), run: focusSearch },
@@ -57,7 +58,7 @@ export function useKeysActions(actions: KeysActions): {
     { keys: 'f', id: 'find', icon: 'search', label: () => w('searchLabel'), run: focusSearch },
     { keys: 's', label: () => menuMessages('toggleStar'), run: actions.star },
     { keys: 'p', id: 'past', icon: 'history', label: () => pastMessages('open'), run: past },
-    { keys: 'b', id: 'trash', icon: 'trash', label: () => w('showDeleted'), run: trash },
+    { keys: 'b', id: 'trash', icon: 'trash', label: () => w('showDeleted'), run: showDeleted },
     {
       keys: 'o',
       id: 'operations',

@@ -19,7 +19,7 @@ export async function listDeleted(
 ): Promise<number> {
   const { client, clusterId } = target;
   const { keys, isComplete } = await announceCopy(output, (ifExpensive) =>
-    client.call('keys.trash', { clusterId, prefix, ifExpensive }),
+    client.call('keys.deleted', { clusterId, prefix, ifExpensive }),
   );
   const listed = keys.slice(0, flags.limit);
   const deletions = listed.map(({ key, deletedRevision }) => ({ key, revision: deletedRevision }));

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { MAX_TRASH } from '#contract/keys/trash.ts';
+import { MAX_DELETED_KEYS } from '#contract/keys/deleted.ts';
 import { PutRequest, type RequestOp, type WatchResponse } from '#proto/etcd/rpc.ts';
 import type { EndpointChannel } from '#remote/channel.ts';
 import { EtcdConnection } from '#remote/connection.ts';
@@ -7,13 +7,13 @@ import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { inParallel } from '../../shared/parallel.ts';
-import { keyTrash } from './key-trash.ts';
+import { listDeletedKeys } from './deleted-keys.ts';
 
 let server: TestMember;
 let etcd: EtcdConnection;
 
-const trash = async (prefix: string) => {
-  const found = await keyTrash(etcd, { clusterId: 'c', prefix: Buffer.from(prefix) }, {});
+const deletedIn = async (prefix: string) => {
+  const found = await listDeletedKeys(etcd, { clusterId: 'c', prefix: Buffer.from(prefix) }, {});
   return { ...found, names: found.keys.map(({ key }) => Buffer.from(key).toString()) };
 };
 const put = (key: string) =>
@@ -23,7 +23,7 @@ const del = async (key: string, rangeEnd = '') => {
   return (await etcd.deleteRange(range)).header?.revision ?? 0;
 };
 
-describe('keyTrash', () => {
+describe('listDeletedKeys', () => {
   beforeAll(async () => {
     server = await startMember(ANY_ENGINE);
     etcd = new EtcdConnection([server.clientUrl]);
@@ -34,7 +34,7 @@ describe('keyTrash', () => {
   });
 
   it('lists keys by their last deletion, newest first, and omits recreated keys', async () => {
-    expect(await trash('t/')).toMatchObject({ keys: [], isComplete: true });
+    expect(await deletedIn('t/')).toMatchObject({ keys: [], isComplete: true });
     for (const key of ['t/a', 't/b', 't/c', 'other']) await put(key);
     await del('t/a');
     await put('t/a');
@@ -43,10 +43,10 @@ describe('keyTrash', () => {
     await put('t/b');
     await del('other');
     const gone = await del('t/c');
-    const found = await trash('t/');
+    const found = await deletedIn('t/');
     expect(found.names).toEqual(['t/c', 't/a']);
     expect(found.keys.map((one) => one.deletedRevision)).toEqual([gone, last]);
-    expect((await trash('')).names).toEqual(['t/c', 'other', 't/a']);
+    expect((await deletedIn('')).names).toEqual(['t/c', 'other', 't/a']);
     const request = { key: Buffer.from('t/a'), revision: last - 1 };
     expect((await etcd.range(request)).kvs[0]?.value.toString()).toBe('of t/a');
   });
@@ -58,11 +58,14 @@ describe('keyTrash', () => {
     const others = Array.from({ length: 4_000 }, () => 'busy/other');
     await inParallel(others, 64, async (key) => void (await put(key)));
     await del('busy/2');
-    expect(await trash('busy/')).toMatchObject({ names: ['busy/2', 'busy/1'], isComplete: true });
+    expect(await deletedIn('busy/')).toMatchObject({
+      names: ['busy/2', 'busy/1'],
+      isComplete: true,
+    });
   });
 
   it('limits the number of keys, and reports the list as incomplete', async () => {
-    const count = MAX_TRASH + 20;
+    const count = MAX_DELETED_KEYS + 20;
     const name = (i: number) => `many/${String(i).padStart(4, '0')}`;
     for (let at = 0; at < count; at += 100) {
       const success = Array.from({ length: Math.min(100, count - at) }, (_, i): RequestOp => {
@@ -72,8 +75,8 @@ describe('keyTrash', () => {
       await etcd.txn({ success });
     }
     await del('many/', 'many0');
-    const found = await trash('many/');
-    expect(found.keys).toHaveLength(MAX_TRASH);
+    const found = await deletedIn('many/');
+    expect(found.keys).toHaveLength(MAX_DELETED_KEYS);
     expect(found.isComplete).toBe(false);
   });
 
@@ -103,7 +106,7 @@ describe('keyTrash', () => {
       });
     });
     onTestFinished(() => streams.mockRestore());
-    const found = await trash('e/');
+    const found = await deletedIn('e/');
     expect(found).toMatchObject({ names: ['e/back'], keys: [{ deletedRevision: last }] });
     expect(found.isComplete).toBe(false);
   });
@@ -113,7 +116,7 @@ describe('keyTrash', () => {
     const first = await del('c/a');
     await del('c/b');
     await etcd.compact({ revision: first, physical: false });
-    const found = await trash('c/');
+    const found = await deletedIn('c/');
     expect(found.names).toEqual(['c/b']);
     expect(found.compactedAt).toBe(first);
   });

@@ -3,13 +3,13 @@ import { inCluster, keyBytes } from '../fields.ts';
 import { ifExpensive } from '../history/replay.ts';
 
 /** The maximum number of deleted keys returned, most recently deleted first. */
-export const MAX_TRASH = 500;
+export const MAX_DELETED_KEYS = 500;
 
-export const KEY_TRASH_CALLS = {
+export const DELETED_KEY_CALLS = {
   /** Lists the deleted keys below a prefix that do not exist now, by replaying history from the server. */
-  'keys.trash': {
+  'keys.deleted': {
     input: inCluster({ prefix: keyBytes, ifExpensive }),
-    output: gives<KeyTrash>(),
+    output: gives<DeletedKeys>(),
     effect: 'read',
     cost: 'store',
     needs: 'history',
@@ -22,7 +22,7 @@ export interface DeletedKey {
   deletedRevision: number;
 }
 
-export interface KeyTrash {
+export interface DeletedKeys {
   /** Newest deletion first. */
   keys: DeletedKey[];
   /** Earlier deletions are unknown; 0 if nothing was compacted. */

@@ -2,7 +2,7 @@ import { type KeyRange, prefixEnd } from '#base/bytes.ts';
 import { type Clock, systemClock } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import type { CallParsed } from '#contract/calls.ts';
-import { type DeletedKey, type KeyTrash, MAX_TRASH } from '#contract/keys/trash.ts';
+import { type DeletedKey, type DeletedKeys, MAX_DELETED_KEYS } from '#contract/keys/deleted.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { KeyLookup, nameOf } from '../key-lookup.ts';
@@ -22,12 +22,12 @@ const LOOK_UPS = 128;
 const LISTS_TIMEOUT_MS = 15_000;
 
 /** Returns the deleted keys below a prefix, newest deletion first. Keys that exist again are omitted. */
-export async function keyTrash(
+export async function listDeletedKeys(
   etcd: EtcdConnection,
-  input: CallParsed<'keys.trash'>,
+  input: CallParsed<'keys.deleted'>,
   { policy, ...options }: ReplayOptions,
   clock?: Clock,
-): Promise<KeyTrash> {
+): Promise<DeletedKeys> {
   const prefix = Buffer.from(input.prefix);
   const key = prefix.length === 0 ? FIRST_KEY : prefix;
   /** Ordered by each key's last deletion. */
@@ -60,7 +60,7 @@ export async function keyTrash(
   const isCut =
     since > Math.max(1, compactedAt) &&
     (await revisionNow(etcd, key, options)) - since + 1 >= ANY_RANGE_REVISIONS;
-  if (isCut && newest.length <= MAX_TRASH) {
+  if (isCut && newest.length <= MAX_DELETED_KEYS) {
     const range = { key, end: below.rangeEnd };
     const known = new Set(newest.map((one) => nameOf(one.key)));
     const older = await findOlder(etcd, range, since - 1, options, clock);
@@ -69,7 +69,7 @@ export async function keyTrash(
   const lookup = new KeyLookup(etcd, { keysOnly: true });
   const keys: DeletedKey[] = [];
   let at = 0;
-  for (; at < newest.length && keys.length <= MAX_TRASH; at += LOOK_UPS) {
+  for (; at < newest.length && keys.length <= MAX_DELETED_KEYS; at += LOOK_UPS) {
     const some = newest.slice(at, at + LOOK_UPS);
     const names = some.map((one) => one.key);
     const present = await lookup.find(names, 0, options);
@@ -78,9 +78,9 @@ export async function keyTrash(
       present[i] === null && one.deletedRevision > compactedAt;
     keys.push(...some.filter(isGone));
   }
-  const isAll = at >= newest.length && keys.length <= MAX_TRASH;
+  const isAll = at >= newest.length && keys.length <= MAX_DELETED_KEYS;
   return {
-    keys: keys.slice(0, MAX_TRASH),
+    keys: keys.slice(0, MAX_DELETED_KEYS),
     compactedAt,
     isComplete: isComplete && isWhole && isAll,
   };
@@ -109,7 +109,7 @@ async function findOlder(
           if (!found.has(name)) found.set(name, { key: keyOf(name), deletedRevision: revision });
         }
       }
-      if (found.size > MAX_TRASH) break;
+      if (found.size > MAX_DELETED_KEYS) break;
     }
   } catch {
     // The result is marked as incomplete in any case, so a failure must not hide the deletions that were found.

@@ -142,8 +142,8 @@ const TEST_PACKAGES = [
 const LAYERS = {
   'src-main/services/': [
     ['app/*'],
-    ['notes/*', 'sample/*'],
-    ['notes/experiments', 'raft/scenarios'],
+    ['store-comparison/*', 'sample/*'],
+    ['store-comparison/experiments', 'raft/scenarios'],
     ['clusters/(connections/|setup/)?*'],
     ['history/(net/)?*'],
     ['diagnosis/*', 'diff/*'],

@@ -24,7 +24,7 @@ files:
   - dist/renderer/**/*
   - bin/{raftdeck,needs-node.js,package.json}
   - resources/icons/icon.png
-  - resources/{notes,scenarios}/**/*
+  - resources/{scenarios,store-comparison}/**/*
   - '!**/.vite{,/*}'
   - '!**/*.map'
   - from: dist/modules/${os}-${arch}/node_modules

@@ -29,12 +29,12 @@ import { KUBERNETES_STORE_CALLS } from './kubernetes/kubernetes-store.ts';
 import { LEASE_CALLS } from './leases/leases.ts';
 import { LOG_CALLS } from './logs/logs.ts';
 import { MEMBER_CALLS } from './members/members.ts';
-import { NOTE_CALLS } from './notes/notes.ts';
 import { FAULT_CALLS } from './raft/faults.ts';
 import { SCENARIO_CALLS } from './raft/scenarios.ts';
 import { SAMPLE_CALLS } from './sample/sample.ts';
 import { SNAPSHOT_CALLS } from './snapshots/snapshots.ts';
 import { STORAGE_CALLS } from './storage/storage.ts';
+import { STORE_COMPARISON_CALLS } from './store-comparison/topics.ts';
 import { USER_CALLS } from './users/users.ts';
 import { VALUE_CALLS } from './values/values.ts';
 import { WATCH_CALLS } from './watch/watch.ts';
@@ -77,7 +77,7 @@ export const CALLS = {
   ...FAULT_CALLS,
   ...SCENARIO_CALLS,
   ...SAMPLE_CALLS,
-  ...NOTE_CALLS,
+  ...STORE_COMPARISON_CALLS,
 } as const satisfies Calls;
 
 export type CallName = keyof typeof CALLS;

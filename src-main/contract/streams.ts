@@ -19,8 +19,6 @@ import { KEY_TRANSFER_STREAMS } from './keys/transfer.ts';
 import { KUBERNETES_STORE_STREAMS } from './kubernetes/kubernetes-store.ts';
 import { LEASE_STREAMS } from './leases/leases.ts';
 import { LOG_STREAMS } from './logs/logs.ts';
-import { EXPERIMENT_STREAMS } from './notes/experiments.ts';
-import { NOTE_STREAMS } from './notes/notes.ts';
 import { OVERVIEW_STREAMS } from './overview/overview.ts';
 import { RAFT_STREAMS } from './raft/raft.ts';
 import { READS_STREAMS } from './raft/reads.ts';
@@ -28,6 +26,8 @@ import { SCENARIO_STREAMS } from './raft/scenarios.ts';
 import { SAMPLE_STREAMS } from './sample/sample.ts';
 import { SNAPSHOT_STREAMS } from './snapshots/snapshots.ts';
 import { STORAGE_STREAMS } from './storage/storage.ts';
+import { EXPERIMENT_STREAMS } from './store-comparison/experiments.ts';
+import { STORE_COMPARISON_STREAMS } from './store-comparison/topics.ts';
 import { WATCH_STREAMS } from './watch/watch.ts';
 
 export const STREAMS = {
@@ -57,7 +57,7 @@ export const STREAMS = {
   ...SCENARIO_STREAMS,
   ...SAMPLE_STREAMS,
   ...LOG_STREAMS,
-  ...NOTE_STREAMS,
+  ...STORE_COMPARISON_STREAMS,
   ...EXPERIMENT_STREAMS,
 } as const satisfies Calls;
 

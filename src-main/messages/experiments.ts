@@ -1,11 +1,11 @@
-// Messages about notes and their experiments.
+// Messages about the store comparison and its experiments.
 import { defineMessages } from '#base/message.ts';
 
 export const experimentsMessage = defineMessages('experiments', {
-  // services/notes
+  // services/store-comparison
   tooManyNotes: { en: 'the limit of {n} notes has been reached', zh: '笔记数量已达上限 {n}' },
 
-  // services/notes/experiments
+  // services/store-comparison/experiments
   keyMissing: { en: 'the key of the experiment no longer exists', zh: '实验使用的键已不存在' },
   noEndpoint: { en: 'no endpoint is available for the experiment', zh: '没有可用于实验的端点' },
   notObserved: {

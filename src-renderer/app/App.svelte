@@ -46,7 +46,11 @@ setAppContext(untrack(() => app));
 const route = $derived(app.router.route);
 const cluster = $derived(app.cluster);
 const view = $derived(
-  route.kind === 'cluster' ? viewOf(cluster, route.view) : route.kind === 'notes' ? 'notes' : null,
+  route.kind === 'cluster'
+    ? viewOf(cluster, route.view)
+    : route.kind === 'store-comparison'
+      ? 'store-comparison'
+      : null,
 );
 // The permissions outlast each view, so that the next one does not wait for them.
 setAccess(() => ({ client: app.client, cluster, view }));
@@ -277,7 +281,7 @@ onMount(() => {
         {:catch error}
           <EmptyState title={app.i18n.t('app.viewFailed')} text={errorText(error)} />
         {/await}
-      {:else if view !== null && (cluster !== null || route.kind === 'notes')}
+      {:else if view !== null && (cluster !== null || route.kind === 'store-comparison')}
         <!-- Views read the workspace when they are created. -->
         {#if app.workspace.isLoaded}
           {#key `${cluster === null ? '' : storageIdOf(cluster)}/${view}/${cluster?.databaseUrl ?? ''}`}

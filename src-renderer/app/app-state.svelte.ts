@@ -235,7 +235,7 @@ export class AppState implements AppContext {
     if (!VIEW_NAMES.includes(view)) return;
     const { route } = this.router;
     if (route.kind === 'cluster') this.router.toView(route.clusterId, view, params);
-    else if (view === 'notes') this.router.navigate({ kind: 'notes' });
+    else if (view === 'store-comparison') this.router.navigate({ kind: 'store-comparison' });
   }
 
   goTo(clusterId: string, view: string, params?: ViewParams): void {

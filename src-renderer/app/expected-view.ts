@@ -4,7 +4,7 @@
  */
 
 const COPY_KEY = 'raftdeck.lastView';
-const CLUSTER_VIEW = /^#\/c\/([\w-]{1,64})\/([a-z]+)/;
+const CLUSTER_VIEW = /^#\/c\/([\w-]{1,64})\/([a-z-]+)/;
 
 export interface ClusterView {
   clusterId: string;

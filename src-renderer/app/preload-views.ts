@@ -2,7 +2,7 @@ import type { ViewEntry } from '#components/view-entry.ts';
 import { Scheduler } from '#lib/scheduler.ts';
 
 /** The views whose first visit should not wait for their code, most used first. */
-export const MAIN_VIEWS = ['keys', 'watch', 'leases', 'history', 'storage', 'notes'];
+export const MAIN_VIEWS = ['keys', 'watch', 'leases', 'history', 'storage', 'store-comparison'];
 /** The open view is idle while it waits for its first data, which must not find the window busy. */
 export const PRELOAD_DELAY_MS = 200;
 

@@ -14,10 +14,10 @@ import DiffView from '#views/diff/index.svelte';
 import HistoryView from '#views/history/index.svelte';
 import LeasesView from '#views/leases/index.svelte';
 import { leaseChange, leaseList, leaseRow, withKey } from '#views/leases/testing/rows.ts';
-import NotesView from '#views/notes/index.svelte';
 import RaftViewComponent from '#views/raft/index.svelte';
 import StorageView from '#views/storage/index.svelte';
 import { member, view as storage } from '#views/storage/testing/states.ts';
+import StoreComparisonView from '#views/store-comparison/index.svelte';
 import UsersView from '#views/users/index.svelte';
 
 const CLUSTER = summary({ etcdClusterId: 'a1', user: 'mia' });
@@ -157,15 +157,17 @@ describe.each(CASES)('$name', ({ View, params, respond }) => {
 });
 
 test('the comparison of stores reads its topics once, and again after a failure', async () => {
-  const { fake, visit } = visitor(NotesView);
+  const { fake, visit } = visitor(StoreComparisonView);
   await visit();
-  fake.lastCall('notes.list').reject(new ContractCallError('Internal', 'unreadable'));
+  fake.lastCall('storeComparison.topics').reject(new ContractCallError('Internal', 'unreadable'));
   await visit();
   const text = { en: 'Watches', zh: '监听' };
-  fake.lastCall('notes.list').resolve([{ id: 'watch', title: text, summary: text, rows: [] }]);
+  fake
+    .lastCall('storeComparison.topics')
+    .resolve([{ id: 'watch', title: text, summary: text, rows: [] }]);
   await settled();
-  expect((await visit()).has('notes-search')).toBe(true);
-  expect(fake.calls.filter(({ name }) => name === 'notes.list')).toHaveLength(2);
+  expect((await visit()).has('stores-search')).toBe(true);
+  expect(fake.calls.filter(({ name }) => name === 'storeComparison.topics')).toHaveLength(2);
 });
 
 test('History lists its rows before their summaries, and reads only the visible ones', async () => {

@@ -32,7 +32,7 @@ test('the digit shortcuts follow the order of the sidebar', () => {
   expect(numberedSections(members)).toEqual([...DATA, 'raft', 'clients', 'users']);
   expect(numberedSections(summary({ kind: 'remote', product: 'consul' }))).toEqual([
     'keys',
-    'notes',
+    'store-comparison',
   ]);
 });
 

@@ -6,7 +6,7 @@ import { VIEWS, viewEntry } from './view-registry.ts';
 
 /** Returns all views that a cluster supports, in the order of the palette. */
 export function sectionsOf(cluster: ClusterSummary | null): string[] {
-  if (cluster === null) return ['notes'];
+  if (cluster === null) return ['store-comparison'];
   return VIEWS.filter(({ needs }) => needs === null || can(cluster, needs)).map(({ name }) => name);
 }
 

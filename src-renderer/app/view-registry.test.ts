@@ -17,7 +17,7 @@ it('has an entry for every folder of views/', () => {
 });
 
 describe.each(VIEWS)('the view $name', ({ name, group, order }) => {
-  it('has a name of lowercase letters, which a route can contain', () => {
+  it('has a name of lowercase letters and hyphens, which a route can contain', () => {
     expect(parseRoute(`#/c/dev/${name}`, VIEW_NAMES)).toMatchObject({ view: name });
   });
 

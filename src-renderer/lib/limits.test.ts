@@ -8,7 +8,7 @@ import * as operations from '#contract/keys/operations.ts';
 import * as transfer from '#contract/keys/transfer.ts';
 import * as txn from '#contract/keys/txn.ts';
 import * as leases from '#contract/leases/leases.ts';
-import * as notes from '#contract/notes/notes.ts';
+import * as topics from '#contract/store-comparison/topics.ts';
 import * as limits from './limits.ts';
 
 it('the limits in the renderer equal those of the contract', () => {
@@ -18,7 +18,7 @@ it('the limits in the renderer equal those of the contract', () => {
   expect(limits.MAX_EDITS_KEPT).toBe(operations.MAX_EDITS_KEPT);
   expect(limits.MAX_EDIT_BYTES_KEPT).toBe(operations.MAX_EDIT_BYTES_KEPT);
   expect(limits.MAX_TXN_ROWS).toBe(txn.MAX_TXN_ROWS);
-  expect(limits.MAX_OWN_NOTE_CHARS).toBe(notes.MAX_OWN_NOTE_CHARS);
+  expect(limits.MAX_OWN_NOTE_CHARS).toBe(topics.MAX_OWN_NOTE_CHARS);
   expect(limits.MAX_REFRESHED_LEASES).toBe(leases.MAX_REFRESHED_LEASES);
   expect(limits.MANY_LEASES).toBe(leases.MANY_LEASES);
   expect(limits.MAX_SUMMARIES).toBe(MAX_SUMMARIES);

@@ -13,3 +13,11 @@ export interface ViewProps {
   client: ContractClient;
   params: ViewParams;
 }
+
+/** Saved routes and recent commands can contain these names of views. */
+const FORMER_NAMES = new Map([['notes', 'store-comparison']]);
+
+/** Returns the current name of a view whose name was read from stored data. */
+export function currentViewName(name: string): string {
+  return FORMER_NAMES.get(name) ?? name;
+}

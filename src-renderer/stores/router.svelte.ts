@@ -1,6 +1,6 @@
 import { untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
-import type { ViewParams } from '#lib/view.ts';
+import { currentViewName, type ViewParams } from '#lib/view.ts';
 
 export type Route =
   | { kind: 'cluster'; clusterId: string; view: string; params: ViewParams }
@@ -8,10 +8,10 @@ export type Route =
   /** The connection form. `clusterId` is null for a new connection, and `copyOf` is the one that it duplicates. */
   | { kind: 'connect'; clusterId: string | null; copyOf?: string }
   /** The store comparison, which needs no cluster. */
-  | { kind: 'notes' }
+  | { kind: 'store-comparison' }
   | { kind: 'home' };
 
-const CLUSTER_ROUTE = /^#\/c\/([A-Za-z0-9_-]{1,64})(?:\/([a-z]+))?(?:\?(.*))?$/;
+const CLUSTER_ROUTE = /^#\/c\/([A-Za-z0-9_-]{1,64})(?:\/([a-z-]+))?(?:\?(.*))?$/;
 const CONNECT_ROUTE = /^#\/connect(?:\/([A-Za-z0-9_-]{1,64}))?$/;
 const DUPLICATE_ROUTE = /^#\/duplicate\/([A-Za-z0-9_-]{1,64})$/;
 const LAST_KEY = 'raftdeck.last';
@@ -19,15 +19,17 @@ const LAST_KEY = 'raftdeck.last';
 /** `views` lists the names of the views that exist. */
 export function parseRoute(hash: string, views: readonly string[]): Route {
   if (hash === '#/add') return { kind: 'add' };
-  if (hash === '#/notes') return { kind: 'notes' };
+  if (currentViewName(hash.replace('#/', '')) === 'store-comparison')
+    return { kind: 'store-comparison' };
   const connect = CONNECT_ROUTE.exec(hash);
   if (connect !== null) return { kind: 'connect', clusterId: connect[1] ?? null };
   const copyOf = DUPLICATE_ROUTE.exec(hash)?.[1];
   if (copyOf !== undefined) return { kind: 'connect', clusterId: null, copyOf };
   const match = CLUSTER_ROUTE.exec(hash);
-  const [, clusterId, view = '', query] = match ?? [];
+  const [, clusterId, name = '', query] = match ?? [];
   if (clusterId === undefined) return { kind: 'home' };
   const params = Object.fromEntries(new URLSearchParams(query ?? ''));
+  const view = currentViewName(name);
   // Other names lead to the overview. That includes `members`, which an early release may have saved as the last route.
   return { kind: 'cluster', clusterId, view: views.includes(view) ? view : 'overview', params };
 }

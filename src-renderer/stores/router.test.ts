@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { formatRoute, parseRoute, Router } from './router.svelte.ts';
 
-const VIEWS = ['overview', 'keys', 'watch', 'history', 'diff'];
+const VIEWS = ['overview', 'keys', 'watch', 'history', 'diff', 'store-comparison'];
 
 class Host {
   location = { hash: '' };
@@ -35,7 +35,7 @@ describe('routes', () => {
   it.each([
     ['#/', { kind: 'home' }],
     ['#/add', { kind: 'add' }],
-    ['#/notes', { kind: 'notes' }],
+    ['#/store-comparison', { kind: 'store-comparison' }],
     ['#/connect', { kind: 'connect', clusterId: null }],
     ['#/connect/r-1', { kind: 'connect', clusterId: 'r-1' }],
     ['#/c/dev-1/keys', { kind: 'cluster', clusterId: 'dev-1', view: 'keys', params: {} }],
@@ -120,4 +120,11 @@ describe('Router', () => {
     router.setRouteParams('dev', 'keys', { search: 'late' }, false);
     expect(host.location.hash).toBe('#/c/dev/watch');
   });
+});
+
+it.each([
+  ['#/notes', '#/store-comparison'],
+  ['#/c/dev/notes?topic=watch', '#/c/dev/store-comparison?topic=watch'],
+])('opens the saved route %s as %s', (saved, current) => {
+  expect(formatRoute(parseRoute(saved, VIEWS))).toBe(current);
 });

@@ -5,7 +5,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CLAIM_IDS, RESULTS_FILE, type TestResults } from '#services/notes/test-results.ts';
+import {
+  CLAIM_IDS,
+  RESULTS_FILE,
+  type TestResults,
+} from '#services/store-comparison/test-results.ts';
 import { hasConsul } from '../support/consul.ts';
 import { inFull } from '../support/full.ts';
 import { ROOT } from '../support/tools.ts';
@@ -15,7 +19,7 @@ import { hasRecentEtcd, startEtcd } from './etcd.ts';
 import type { Subject } from './subject.ts';
 import { startZooKeeper } from './zookeeper.ts';
 
-const FILE = join(ROOT, 'resources/notes', RESULTS_FILE);
+const FILE = join(ROOT, 'resources/store-comparison', RESULTS_FILE);
 const isRecording = process.env.RECORD_CLAIMS === '1';
 const record = JSON.parse(readFileSync(FILE, 'utf8')) as TestResults;
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { onTestFinished } from 'vitest';
 import { passes, until } from '#base/testing/wait.ts';
-import type { Observations } from '#services/notes/test-results.ts';
+import type { Observations } from '#services/store-comparison/test-results.ts';
 import { TestConsul } from '../support/consul.ts';
 import {
   CONTENDERS,

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
 import { hostAndPort } from '#remote/endpoint.ts';
-import type { ClaimId, Observations } from '#services/notes/test-results.ts';
+import type { ClaimId, Observations } from '#services/store-comparison/test-results.ts';
 
 /** A running server, with one scenario per claim. Scenarios return what they observed, and assert nothing. */
 export type Subject = { [Id in ClaimId]: () => Promise<Observations[Id]> } & {

@@ -4,7 +4,7 @@ import { onTestFinished } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { closedAfterTest, optionsFor, values } from '#remote/stores/testing/helpers.ts';
 import { ZooKeeperStore } from '#remote/stores/zookeeper.ts';
-import type { Observations } from '#services/notes/test-results.ts';
+import type { Observations } from '#services/store-comparison/test-results.ts';
 import { TestZooKeeper, type ZooKeeperServer } from '../support/zookeeper.ts';
 import {
   CONTENDERS,

@@ -206,10 +206,10 @@ test.describe('nothing is clipped in', inFull, () => {
   });
 
   test('the comparison of stores', async ({ page }) => {
-    await goTo(page, 'notes');
+    await goTo(page, 'store-comparison');
     await page.getByRole('radio', { name: /^All \d+ rows/ }).click();
-    await page.getByTestId('notes-matrix').getByRole('button').first().click();
-    await expectReadable(page, 'notes-matrix', { content: '[aria-expanded=true]' });
+    await page.getByTestId('stores-matrix').getByRole('button').first().click();
+    await expectReadable(page, 'stores-matrix', { content: '[aria-expanded=true]' });
   });
 
   test('the members', async ({ page, company: _ }) => {

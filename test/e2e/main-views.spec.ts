@@ -32,7 +32,7 @@ test('the five main views show a live cluster', async ({ page, etcd3 }) => {
   });
 
   await test.step('ZooKeeper, Consul', async () => {
-    await goTo(page, 'notes');
+    await goTo(page, 'store-comparison');
     await expect(page.locator('[data-testid^="note-"][role="row"]').first()).toContainText(/\w/);
     await expect(page.getByRole('columnheader', { name: 'ZooKeeper' })).toBeVisible();
   });

@@ -13,7 +13,7 @@ test(
     await client.put('/services/checkout/config', 'before');
     await goTo(page, 'keys');
     await expect(page.getByTestId('key-row')).toContainText('before');
-    const views = (await sidebarViews(page)).filter((view) => view !== 'notes');
+    const views = (await sidebarViews(page)).filter((view) => view !== 'store-comparison');
     await etcd?.kill();
     await expect(page.getByTestId('outage')).toContainText(/Unreachable.*connection refused/s);
     await expect(page.getByTestId('key-row')).toContainText('before');

@@ -114,8 +114,8 @@ export const VIEW_STATES: Record<string, ViewState> = {
     routed: [type('logs-search', 'n'), select(`${id('log-lines')} .line`, id('log-detail'))],
     kept: [scroll(id('log-lines'))],
   },
-  notes: {
-    routed: [type('notes-search', 'a'), select(`${id('notes-matrix')} button`, id('note-title'))],
-    kept: [scroll(id('notes-matrix'))],
+  'store-comparison': {
+    routed: [type('stores-search', 'a'), select(`${id('stores-matrix')} button`, id('note-title'))],
+    kept: [scroll(id('stores-matrix'))],
   },
 };

@@ -157,7 +157,7 @@ async function startAgain(
   page: Page,
   dataDir: string,
 ): Promise<void> {
-  await page.evaluate("location.hash = '#/notes'");
+  await page.evaluate("location.hash = '#/store-comparison'");
   const isVisible = () =>
     electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.isVisible());
   await electron.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.hide());

@@ -248,7 +248,7 @@ test(
     await expect(page.getByTestId('sidebar-dev')).toBeInViewport();
     await page.getByTestId('sidebar-prod-us-west-1').click();
     await expect(page.getByTestId('sidebar-prod-us-west-1')).toHaveText('prod-us-west-1');
-    for (const id of ['add-cluster', 'nav-overview', 'nav-notes', 'open-settings']) {
+    for (const id of ['add-cluster', 'nav-overview', 'nav-store-comparison', 'open-settings']) {
       await expect(page.getByTestId(id)).toBeInViewport({ ratio: 1 });
     }
     expect(await stumbles(page, '.sidebar')).toEqual([]);

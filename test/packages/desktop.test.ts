@@ -121,7 +121,7 @@ function checkPackage(system: System, cpu: Cpu): void {
   it('contains all runtime files and no development files', () => {
     const files = asar.listPackage(archive, { isPack: false });
     const { main } = JSON.parse(asar.extractFile(archive, 'package.json').toString());
-    const read = ['notes', 'scenarios'].flatMap((name) =>
+    const read = ['store-comparison', 'scenarios'].flatMap((name) =>
       readdirSync(join(ROOT, 'resources', name)).map((file) => `/resources/${name}/${file}`),
     );
     const programs = ['bin/raftdeck', 'dist/main/node/main.js', 'dist/renderer/index.html', main];

@@ -202,10 +202,10 @@ test('logs', ownApp, async ({ page, company: _ }) => {
   await take(page, 'logs', 560);
 });
 
-test('notes', ownApp, async ({ page, company: _ }) => {
-  await goTo(page, 'notes');
+test('comparison', ownApp, async ({ page, company: _ }) => {
+  await goTo(page, 'store-comparison');
   await page.getByTestId('note-watch-missed').click();
-  await take(page, 'notes', 900);
+  await take(page, 'comparison', 900);
 });
 
 test('raft', ownApp, async ({ page, target: { client } }) => {

@@ -22,10 +22,10 @@ const EVERY_KEY = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
 
 export const APP_QUERIES: Record<string, Query> = {
   settings: async (app) => storedSettings(await app.first('settings.follow')),
-  'own notes': (app) => app.first('notes.followOwn'),
+  'own notes': (app) => app.first('storeComparison.followNotes'),
   /** The user's notes are attached to these rows. */
   'rows of the notes': async (app) => {
-    const topics = await app.call('notes.list');
+    const topics = await app.call('storeComparison.topics');
     const rowIds = ({ id, rows }: Reply) => [
       id,
       Object.fromEntries(rows.map((r: Reply) => [r.id, {}])),

@@ -193,10 +193,10 @@ async function keepAll(app: AppProgram): Promise<void> {
     notifyTrouble: false,
     confirmStop: false,
   });
-  const [topic, other] = await app.call('notes.list');
+  const [topic, other] = await app.call('storeComparison.topics');
   for (const { id: topicId, rows } of [topic, other]) {
     const text = `Mine, about ${topicId}: 我的\nsecond line`;
-    await app.call('notes.setOwn', { topicId, rowId: rows[0].id, text });
+    await app.call('storeComparison.setNote', { topicId, rowId: rows[0].id, text });
   }
   await app.call('clusters.setLook', { clusterId: 'orders', color: 'teal', group: 'Shop' });
   await app.call('clusters.setLook', { clusterId: 'archive', color: null, group: 'Old' });

@@ -7,7 +7,7 @@ const MAIN = join(import.meta.dirname, '../../src-main');
 const FOLDERS = ['remote', 'services', 'supervisor', 'node/database'];
 /** These files report only to a terminal, a log or a program. */
 const NOT_SHOWN =
-  /testing|\.test\.ts|services\/(session|notes|app)\/|prometheus-text|data-dir|instance-lock|standalone|node\/database\/(?!errors|schema|setting-rows)/;
+  /testing|\.test\.ts|services\/(session|store-comparison|app)\/|prometheus-text|data-dir|instance-lock|standalone|node\/database\/(?!errors|schema|setting-rows)/;
 const THROWN =
   /^(fail(ed|ure)?|refused|unusable|\w*[pP]roblem|CodedError|RemoteError|WrongClusterError)$/;
 const NAMED = /^(hint|message|why|reason)$/;

@@ -17,7 +17,7 @@ const PLACE =
  * because such a request can connect to an address, read the user's files or start a program.
  */
 const INSIDE_APP = [
-  /^(?:workspace|settings|keys|diff|history|clients|values|notes|sample|scenarios|diagnosis)\./,
+  /^(?:workspace|settings|keys|diff|history|clients|values|storeComparison|sample|scenarios|diagnosis)\./,
   /^app\.(?:info|about|notices|commands|diagnostics|viewBroke|claimNotice)$/,
   /^clusters\.(?:list|follow|protected|undoData|checkStorageIds|pausedHolders|retry|setLook|arrange)$/,
   /^(?:secrets\.follow|ssh\.questions|kubernetes\.plugins|profiles\.get|profiles\.export|backups\.status)$/,

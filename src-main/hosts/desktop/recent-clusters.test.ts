@@ -27,7 +27,14 @@ it('remembers the recently viewed clusters across a restart', async () => {
   recents.onChange(() => {
     changes++;
   });
-  const paths = ['c/a/keys', 'c/a/watch?key=x', 'c/gone', 'add', 'c/b/overview', 'notes'];
+  const paths = [
+    'c/a/keys',
+    'c/a/watch?key=x',
+    'c/gone',
+    'add',
+    'c/b/overview',
+    'store-comparison',
+  ];
   for (const path of paths) recents.note(`${APP_URL}#/${path}`);
   expect(changes).toBe(3);
   expect(recents.of(clusters).map(({ id }) => id)).toEqual(['b', 'a']);

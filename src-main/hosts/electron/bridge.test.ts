@@ -9,11 +9,14 @@ import { Bridge } from './bridge.ts';
 import { windowEnvironment } from './launch.ts';
 
 const ours = { frameUrl: APP_URL, isMainFrame: true };
-const call = { t: 'call', id: 1, name: 'notes.list', input: {} };
+const call = { t: 'call', id: 1, name: 'storeComparison.topics', input: {} };
 
 function setUp() {
   const sessions: Session[] = [];
-  const handlers = { calls: { 'notes.list': () => [] }, streams: {} } as unknown as Handlers;
+  const handlers = {
+    calls: { 'storeComparison.topics': () => [] },
+    streams: {},
+  } as unknown as Handlers;
   const app: Pick<App, 'openSession'> = {
     openSession(send: (frame: ServerFrame) => void) {
       const session = new Session(handlers, send, silentLogger);

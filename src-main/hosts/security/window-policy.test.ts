@@ -91,8 +91,8 @@ describe('the URL policy', () => {
     expect(urls.filter((url) => externalUrl(url) === null)).toEqual([]);
   });
 
-  it('can open every source that the notes cite', async () => {
-    const folder = join(packageRoot(), 'resources', 'notes');
+  it('can open every source that the store comparison cites', async () => {
+    const folder = join(packageRoot(), 'resources', 'store-comparison');
     const files = (await readdir(folder)).filter((name) => name.endsWith('.json'));
     const texts = await Promise.all(files.map((name) => readFile(join(folder, name), 'utf8')));
     const urls = texts.flatMap((text) =>

@@ -36,7 +36,7 @@ export const WEB_PREFERENCES = {
   spellcheck: process.platform === 'darwin',
 } as const;
 
-/** The sites that the notes, the plans and the help menu link to. No other URL is opened in the user's browser. */
+/** The sites that the store comparison, the plans and the help menu link to. No other URL is opened in the user's browser. */
 export const EXTERNAL_HOSTS: ReadonlySet<string> = new Set([
   'etcd.io',
   'github.com',

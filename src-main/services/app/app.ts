@@ -21,15 +21,15 @@ import { passphraseFromFile } from '../clusters/secrets/passphrase-file.ts';
 import type { SecretsOptions } from '../clusters/secrets/profile-secrets.ts';
 import { Workspace } from '../clusters/workspace.ts';
 import { sweepLeftovers } from '../keys/bulk/leftovers.ts';
-import { NotesExperiments } from '../notes/experiments/service.ts';
-import { loadNotes } from '../notes/notes.ts';
-import { OwnNotes } from '../notes/own-notes.ts';
 import { loadScenarios } from '../raft/scenarios/load.ts';
 import { ScenarioService } from '../raft/scenarios/service.ts';
 import { SampleApplications } from '../sample/applications.ts';
 import { trackUse } from '../session/cluster-use.ts';
 import { type Handlers, Session } from '../session/dispatcher.ts';
 import { ClusterMarks, protectClusters } from '../session/protection.ts';
+import { Experiments } from '../store-comparison/experiments/service.ts';
+import { OwnNotes } from '../store-comparison/own-notes.ts';
+import { loadTopics } from '../store-comparison/topics.ts';
 import { AppLog } from './app-log.ts';
 import { Commands } from './commands.ts';
 import { asDatabaseError } from './database-errors.ts';
@@ -143,13 +143,13 @@ export async function createApp(options: AppOptions): Promise<App> {
       releases: releasesOf(homepage),
     };
     const commands = new Commands();
-    const notes = () => loadNotes(join(root, 'resources', 'notes'), logger);
+    const topics = () => loadTopics(join(root, 'resources', 'store-comparison'), logger);
     const scenarios = new ScenarioService(
       () => loadScenarios(join(root, 'resources', 'scenarios'), logger),
       times,
     );
     const ownNotes = await OwnNotes.open(dataDir, logger);
-    const experiments = new NotesExperiments(clusters, clock, logger);
+    const experiments = new Experiments(clusters, clock, logger);
     const samples = new SampleApplications(clusters, clock);
     const open = createHandlers({
       info,
@@ -159,7 +159,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       log: logger,
       showFolder: () => showFolder?.(dataDir),
       showWindow: () => showWindow?.(),
-      notes,
+      topics,
       ownNotes,
       experiments,
       samples,

@@ -14,7 +14,6 @@ import { kubernetesStoreHandlers } from '../kubernetes/handlers.ts';
 import { leaseHandlers } from '../leases/handlers.ts';
 import { logHandlers } from '../logs/handlers.ts';
 import { memberHandlers } from '../members/handlers.ts';
-import { type NoteServices, noteHandlers } from '../notes/handlers.ts';
 import { raftHandlers } from '../raft/handlers.ts';
 import { scenarioHandlers } from '../raft/scenarios/handlers.ts';
 import type { ScenarioService } from '../raft/scenarios/service.ts';
@@ -23,13 +22,17 @@ import { sampleHandlers } from '../sample/handlers.ts';
 import type { Handlers } from '../session/dispatcher.ts';
 import type { ClusterLookup } from '../session/feature-handlers.ts';
 import { storageHandlers } from '../storage/handlers.ts';
+import {
+  type StoreComparisonServices,
+  storeComparisonHandlers,
+} from '../store-comparison/handlers.ts';
 import { userHandlers } from '../users/handlers.ts';
 import { valueHandlers } from '../values/handlers.ts';
 import { watchHandlers } from '../watch/handlers.ts';
 import { type AppServices, appHandlers } from './app-handlers.ts';
 import { packageRoot } from './package-root.ts';
 
-export interface Services extends AppServices, NoteServices {
+export interface Services extends AppServices, StoreComparisonServices {
   samples: SampleApplications;
   scenarios: ScenarioService;
 }
@@ -55,7 +58,7 @@ export function createHandlers(services: Services): Handlers {
     leaseHandlers(cluster),
     logHandlers((input) => cluster(input).requireSupervisor()),
     memberHandlers(cluster),
-    noteHandlers(services),
+    storeComparisonHandlers(services),
     raftHandlers(cluster),
     sampleHandlers(services.samples),
     scenarioHandlers(services.scenarios, cluster),

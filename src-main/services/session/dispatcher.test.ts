@@ -45,7 +45,7 @@ function setUp() {
   };
   const calls: Partial<CallHandlers> = {
     'scenarios.list': () => [LISTED],
-    'notes.list': () => {
+    'storeComparison.topics': () => {
       throw failure('NotFound', 'no notes', 'write some');
     },
     'clusters.list': () => {
@@ -102,7 +102,7 @@ describe('Session: calls', () => {
     ['keys.count', { clusterId: 'a', key: new Uint8Array(65_537) }, 'InvalidArgument', /65536/],
     ['keys.count', null, 'InvalidArgument', /clusterId/],
     ['keys.count', [1, 2], 'InvalidArgument', /object/],
-    ['notes.list', {}, 'NotFound', /no notes/],
+    ['storeComparison.topics', {}, 'NotFound', /no notes/],
     ['clusters.list', {}, 'Internal', /a defect/],
   ])('rejects %s(%j) with %s', async (name, input, code, message) => {
     const { session, frames } = setUp();
@@ -116,7 +116,7 @@ describe('Session: calls', () => {
 
   it('includes the hint in an error', async () => {
     const { session, frames } = setUp();
-    session.receive({ t: 'call', id: 1, name: 'notes.list', input: {} });
+    session.receive({ t: 'call', id: 1, name: 'storeComparison.topics', input: {} });
     await settle();
     expect(frames[0]).toMatchObject({ error: { hint: 'write some' } });
   });

@@ -159,7 +159,7 @@ function connect(event: SubmitEvent): void {
   <p class="foot">
     <kbd class="kbd">{app.shortcuts.display('mod+k')}</kbd> {t('add.allActions')}
     <kbd class="kbd">{app.shortcuts.display('mod+/')}</kbd> {t('add.shortcuts')}
-    <a href="#/notes">{t('add.notes')}</a>
+    <a href="#/store-comparison">{t('add.compareStores')}</a>
   </p>
 </div>
 

@@ -81,7 +81,7 @@ const en = {
   do_storage_reclaim:
     'The history will be permanently deleted as reviewed, and each member will pause while it is defragmented.',
   do_scenarios_play: 'A scenario will inject faults and stop nodes.',
-  do_notes_try: 'An experiment will run on this cluster.',
+  do_storeComparison_runExperiment: 'An experiment will run on this cluster.',
 } as const;
 
 const zh: Translation<typeof en> = {
@@ -152,7 +152,7 @@ const zh: Translation<typeof en> = {
   do_storage_defragment: '对 {node} 进行碎片整理，期间该节点无法处理请求。',
   do_storage_reclaim: '将按已检查的方案永久删除历史，各成员在碎片整理期间会暂停服务。',
   do_scenarios_play: '运行场景，将注入故障并停止节点。',
-  do_notes_try: '在此集群上运行一个实验。',
+  do_storeComparison_runExperiment: '在此集群上运行一个实验。',
 };
 
 export const guardMessages: Messages<typeof en> = { en, zh };

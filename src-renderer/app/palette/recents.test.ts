@@ -26,3 +26,8 @@ test('malformed recent items in storage are ignored', () => {
   store.values.set('raftdeck.palette', '[1,"a"]');
   expect(loadRecents(store)).toEqual(['a']);
 });
+
+test('finds a view that was recorded under its former name', () => {
+  const store = { getItem: () => '["view-notes","view-keys","cluster-notes"]', setItem() {} };
+  expect(loadRecents(store)).toEqual(['view-store-comparison', 'view-keys', 'cluster-notes']);
+});

@@ -1,4 +1,5 @@
 /** Stores the recently run commands, newest first, for the top of an empty palette. */
+import { currentViewName } from '#lib/view.ts';
 
 export const MAX_RECENTS = 5;
 const SLOT = 'raftdeck.palette';
@@ -9,7 +10,8 @@ export function loadRecents(store: Store): string[] {
   try {
     const raw: unknown = JSON.parse(store.getItem(SLOT) ?? '[]');
     if (!Array.isArray(raw)) return [];
-    return raw.filter((id) => typeof id === 'string').slice(0, MAX_RECENTS);
+    const ids = raw.filter((id) => typeof id === 'string').slice(0, MAX_RECENTS);
+    return ids.map((id) => id.replace(/(?<=^view-).+/, currentViewName));
   } catch {
     return [];
   }

@@ -215,7 +215,7 @@ export const en = {
   'add.errNameTaken': 'A cluster with this name already exists.',
   'add.allActions': 'all actions',
   'add.shortcuts': 'shortcuts',
-  'add.notes': 'See how etcd, ZooKeeper and Consul differ',
+  'add.compareStores': 'See how etcd, ZooKeeper and Consul differ',
 
   'palette.label': 'Command palette',
   'palette.placeholder': 'Type a command, a cluster, or / for a key prefix',

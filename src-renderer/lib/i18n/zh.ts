@@ -198,7 +198,7 @@ export const zh: Translation<typeof en> = {
   'add.errNameTaken': '已有同名的集群。',
   'add.allActions': '全部操作',
   'add.shortcuts': '快捷键',
-  'add.notes': '阅读 etcd、ZooKeeper 与 Consul 的区别',
+  'add.compareStores': '阅读 etcd、ZooKeeper 与 Consul 的区别',
 
   'palette.label': '命令面板',
   'palette.placeholder': '输入命令或集群，/ 开头为键前缀',

@@ -44,7 +44,7 @@ const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
         <div class="head">
           <h3 class="med">{title}</h3>
           {#if 'experiment' in scenario}
-            <Button size="sm" label={w('experimentLabel', { title })} onclick={() => app.navigate('notes', scenario.experiment)}>{w('experiment')}</Button>
+            <Button size="sm" label={w('experimentLabel', { title })} onclick={() => app.navigate('store-comparison', scenario.experiment)}>{w('experiment')}</Button>
           {:else}
             <Button
               size="sm"

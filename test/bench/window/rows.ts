@@ -23,7 +23,7 @@ export const ACTIONS = {
   'visit-leases': 'first visit of Leases',
   'visit-history': 'first visit of History',
   'visit-storage': 'first visit of Storage',
-  'visit-notes': 'first visit of ZooKeeper, Consul',
+  'visit-store-comparison': 'first visit of ZooKeeper, Consul',
   start: 'start, until Keys lists its rows',
 } as const;
 

@@ -44,7 +44,11 @@ const namedRows = (testid: string): Expectation => ({
 /** What each view shows once it has its data. Storage is last, because it starts a scan. */
 const VIEWS = {
   keys: namedRows('key-row'),
-  notes: { selector: `${byId('notes-matrix')} [role="rowgroup"]`, pattern: '\\w', count: 5 },
+  'store-comparison': {
+    selector: `${byId('stores-matrix')} [role="rowgroup"]`,
+    pattern: '\\w',
+    count: 5,
+  },
   watch: { selector: byId('watch-all'), pattern: '\\w' },
   leases: namedRows('lease-row'),
   history: { selector: byId('history-entry'), pattern: 'service-\\d{6}' },

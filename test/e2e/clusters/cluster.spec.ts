@@ -154,9 +154,9 @@ test('the Logs view shows node logs, and the Notes view shows its content', asyn
   await goTo(page, 'logs');
   await expect(page.getByText('serving clients').first()).toBeVisible();
   await screenshots(page, 'logs');
-  await goTo(page, 'notes');
+  await goTo(page, 'store-comparison');
   await expect(page.getByText('ZooKeeper').first()).toBeVisible();
-  await screenshots(page, 'notes');
+  await screenshots(page, 'store-comparison');
 });
 
 async function createKey(page: import('@playwright/test').Page, key: string, value: string) {

@@ -13,7 +13,7 @@ const FIRST_ITEM_MS = 1_000;
 const POLL_RESPONSES = 5;
 
 /** The streams through which a window follows the saved state. */
-const SAVED_STATE = /^(?:workspace|settings|notes)\.follow/;
+const SAVED_STATE = /^(?:workspace|settings|storeComparison)\.follow/;
 
 const REFUSAL: ContractError = {
   code: 'FailedPrecondition',

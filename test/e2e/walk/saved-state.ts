@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isRecord, parseEntry } from '#common/workspace/merge.ts';
 import type { WorkspaceEntry } from '#contract/app/app.ts';
-import type { OwnNote } from '#contract/notes/notes.ts';
+import type { OwnNote } from '#contract/store-comparison/topics.ts';
 
 /** These record the place of the window that was used last, so every move replaces them. */
 const LAST_PLACE = /raftdeck\.(?:last$|visit\.|keys\.tabs\.\S+ (?:preview|active)$)/;

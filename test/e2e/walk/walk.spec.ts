@@ -219,7 +219,7 @@ test('a walk in two windows finds no problem', { tag: [ownApp.tag, inFull.tag] }
   const driver = await Driver.attach(page, { reach: 'keys' });
   const walk = new Walk(driver, {
     ...QUICK_PLAN,
-    activeViews: ['watch', 'notes'],
+    activeViews: ['watch', 'store-comparison'],
     twoWindows: { dataDir, controls: 12, skipsRest: true },
     command: `${RUN} -g "two windows"`,
     prepareClusters: async () => ['dev'],

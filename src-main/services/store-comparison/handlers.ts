@@ -1,0 +1,33 @@
+import type { ComparisonTopic } from '#contract/store-comparison/topics.ts';
+import type { FeatureHandlers } from '../session/feature-handlers.ts';
+import type { Experiments } from './experiments/service.ts';
+import type { OwnNotes } from './own-notes.ts';
+
+export interface StoreComparisonServices {
+  topics: () => Promise<ComparisonTopic[]>;
+  ownNotes: OwnNotes;
+  experiments: Experiments;
+}
+
+export function storeComparisonHandlers({
+  topics,
+  ownNotes,
+  experiments,
+}: StoreComparisonServices): FeatureHandlers<`storeComparison.${string}`> {
+  return {
+    calls: {
+      'storeComparison.topics': () => topics(),
+      'storeComparison.setNote': (input) => ownNotes.set(input),
+    },
+    streams: {
+      'storeComparison.followNotes': {
+        mode: 'latest',
+        open: (_, sink) => ownNotes.follow((all) => sink.push(all)),
+      },
+      'storeComparison.runExperiment': {
+        mode: 'queue',
+        open: (input, sink) => experiments.open(input, sink),
+      },
+    },
+  };
+}

@@ -91,11 +91,6 @@ export const APP_CALLS = {
     output: gives<{ isGranted: boolean }>(),
     effect: 'app',
   },
-  'settings.get': {
-    input: none,
-    output: gives<Settings>(),
-    effect: 'app',
-  },
   'settings.set': {
     input: settingsInput,
     output: gives<Settings>(),
@@ -208,7 +203,6 @@ export interface AppInfo {
   isDefaultDataDir: boolean;
   /** The words that start this installation in a shell: `raftdeck` if it is on the PATH, and otherwise its paths. */
   program: string[];
-  nodeVersion: string;
   /** Whether nodes can outlive the app. They cannot in an AppImage, whose files disappear when it exits. */
   canLeaveNodes: boolean;
   /** The app can show its data folder in a file manager. */

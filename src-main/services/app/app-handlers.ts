@@ -56,7 +56,6 @@ export function appHandlers(
           nowMs: Date.now(),
         }),
       'app.claimNotice': (input) => ({ isGranted: notices.claim(input) }),
-      'settings.get': () => settings.get(),
       'settings.set': (input) => settings.set(input),
       'workspace.set': async ({ clusterId, name, value, base, storageId }) => {
         if (storageId !== undefined) clusters.data.requireStorageId(clusterId, storageId);

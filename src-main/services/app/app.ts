@@ -129,15 +129,13 @@ export async function createApp(options: AppOptions): Promise<App> {
       ...(keychain === undefined ? {} : { keychain }),
       ...(await passphraseFromFile(process.env)),
     });
-    const { platform, versions } = process;
     const info: AppInfo = {
       version,
       host: hostKind,
-      platform,
+      platform: process.platform,
       dataDir,
       isDefaultDataDir: dataDir === defaultDataDir({ ...process.env, RAFTDECK_DATA_DIR: '' }),
       program: ownProgram(root),
-      nodeVersion: versions.node,
       canLeaveNodes: outlivesApp(),
       canShowFolder: showFolder !== undefined,
       releases: releasesOf(homepage),

@@ -110,7 +110,7 @@ const CASES: Case[] = [
   {
     name: 'Compare',
     View: DiffView,
-    params: { mode: 'compare', prefix: '/a/', to: 'c1', toPrefix: '/b/' },
+    params: { prefix: '/a/', to: 'c1', toPrefix: '/b/' },
     respond: async (fake, n) => {
       const progress = { id: `d${n}`, revisions: { left: 9, right: 9 }, read: 0, total: 0 };
       const counts = { left: 0, right: 0, changed: 0 };

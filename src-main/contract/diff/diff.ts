@@ -70,10 +70,6 @@ export const DIFF_CALLS = {
         page: index,
         /** The rows report which keys these steps select. */
         earlier,
-        /** Gives no heading to consecutive folders that have one key each. */
-        omitsLoneHeadings: z.boolean().optional(),
-        /** Leaves the summaries of long values to `diff.summaries`, because most rows of a page are never seen. */
-        defersSummaries: z.boolean().optional(),
       })
       .strict(),
     output: gives<DiffPage>(),
@@ -220,9 +216,9 @@ export interface DiffEntry {
   left: DiffVersion | null;
   right: DiffVersion | null;
   summary: DiffSummary;
-  /** The summary is empty, because of `defersSummaries`. */
+  /** The values are long, so the summary is empty and `diff.summaries` provides it. Most rows are never seen. */
   isDeferred?: true;
-  /** The row has no heading, because of `omitsLoneHeadings`. */
+  /** The row has no heading, because it is one of several consecutive folders that have one key each. */
   isLone?: true;
   /** The `earlier` steps select the key. */
   isSelected?: true;

@@ -54,9 +54,6 @@ type Applied = Pick<
   'to' | 'selection' | 'kinds' | 'skipsLeased' | 'skipsTerminating' | 'keepsLeases'
 >;
 
-type PageOptions = Partial<Record<'omitsLoneHeadings' | 'defersSummaries', boolean | undefined>> &
-  Pick<DiffSelection, 'earlier'>;
-
 export class Comparison {
   readonly id = randomUUID();
   readonly sides: Record<SideName, ComparedSide>;
@@ -86,18 +83,14 @@ export class Comparison {
     }
   }
 
-  async page(
-    filter: DiffFilter,
-    page: number,
-    { omitsLoneHeadings = false, defersSummaries = false, earlier = [] }: PageOptions = {},
-  ): Promise<DiffPage> {
-    const grouped = await this.#grouped(filter, earlier, omitsLoneHeadings);
+  async page(filter: DiffFilter, page: number, earlier: SelectionStep[] = []): Promise<DiffPage> {
+    const grouped = await this.#grouped(filter, earlier);
     const rows: DiffPage['rows'] = [];
     for (const row of await grouped.page(page)) {
       if ('kind' in row) rows.push(row);
       else
         rows.push({
-          ...(await this.#entryOf(row, defersSummaries)),
+          ...(await this.#entryOf(row)),
           ...(row.isLone && { isLone: true }),
           ...(row.isSelected && { isSelected: true }),
         });
@@ -268,20 +261,13 @@ export class Comparison {
     });
   }
 
-  #grouped(
-    filter: DiffFilter,
-    earlier: SelectionStep[],
-    omitsLoneHeadings: boolean,
-  ): Promise<GroupedRows> {
+  #grouped(filter: DiffFilter, earlier: SelectionStep[]): Promise<GroupedRows> {
     const { differences } = this.#finished;
-    const text = JSON.stringify([filter, earlier, omitsLoneHeadings]);
+    const text = JSON.stringify([filter, earlier]);
     if (this.#listed?.filter === text) return this.#listed.rows;
     this.#dropListed();
     const controller = new AbortController();
-    const rows = GroupedRows.from(
-      differences.filtered(filter, controller.signal, earlier),
-      omitsLoneHeadings,
-    );
+    const rows = GroupedRows.from(differences.filtered(filter, controller.signal, earlier));
     this.#listed = { filter: text, rows, controller };
     return rows;
   }
@@ -292,13 +278,13 @@ export class Comparison {
     this.#listed = null;
   }
 
-  async #entryOf(difference: StoredDifference, defersSummary: boolean): Promise<DiffEntry> {
+  async #entryOf(difference: StoredDifference): Promise<DiffEntry> {
     const { differences } = this.#finished;
     const { index, name, left, right } = difference;
     const versions = { left: left && versionOf(left), right: right && versionOf(right) };
     const entry = { kind: kindOf(difference), index, name, ...versions };
     const isCostly = left && right && Math.max(left.size, right.size) > MAX_CHEAP_SUMMARY_BYTES;
-    if (defersSummary && isCostly) return { ...entry, summary: NO_SUMMARY, isDeferred: true };
+    if (isCostly) return { ...entry, summary: NO_SUMMARY, isDeferred: true };
     return { ...entry, summary: await differences.summaryOf(difference, 'left') };
   }
 }

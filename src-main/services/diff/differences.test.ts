@@ -23,8 +23,8 @@ async function added(names: readonly string[]): Promise<Differences> {
   return differences;
 }
 
-async function grouped(differences: Differences, text = '', omitsLone = false): Promise<string[]> {
-  const rows = await GroupedRows.from(differences.filtered({ ...filter, text }, signal), omitsLone);
+async function grouped(differences: Differences, text = ''): Promise<string[]> {
+  const rows = await GroupedRows.from(differences.filtered({ ...filter, text }, signal));
   const lines: string[] = [];
   for (let page = 0; page * DIFF_PAGE_ROWS < rows.length; page++) {
     for (const row of await rows.page(page)) {
@@ -37,7 +37,7 @@ async function grouped(differences: Differences, text = '', omitsLone = false): 
 
 it('omits the headings of three or more consecutive folders with one key each', async () => {
   const differences = await added(['a/1', 'b/1', 'c/1', 'd/1', 'd/2', 'e/1', 'f/1']);
-  expect((await grouped(differences, '', true)).join()).toBe(
+  expect((await grouped(differences)).join()).toBe(
     'a/1,b/1,c/1,d/ (2),d/1,d/2,e/ (1),e/1,f/ (1),f/1',
   );
 });

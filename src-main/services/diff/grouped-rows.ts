@@ -11,7 +11,7 @@ import { SpooledList } from './spooled-list.ts';
  */
 const REGROUP_KEYS = 5_000;
 
-/** With `omitsLoneHeadings`, at least this many consecutive folders with one key each lose their headings. */
+/** At least this many consecutive folders with one key each lose their headings. */
 const MIN_LONE_RUN = 3;
 
 type Row = (ListedDifference & Pick<DiffEntry, 'isLone'>) | DiffFolder;
@@ -20,20 +20,15 @@ export class GroupedRows {
   readonly #list: SpooledList<Row>;
   /** The headings that were still growing when they were written, by row. */
   readonly #continued = new Map<number, DiffFolder>();
-  readonly #omitsLoneHeadings: boolean;
   #last: { row: number; heading: DiffFolder } | null = null;
   #keyCount = 0;
 
-  private constructor(list: SpooledList<Row>, omitsLoneHeadings: boolean) {
+  private constructor(list: SpooledList<Row>) {
     this.#list = list;
-    this.#omitsLoneHeadings = omitsLoneHeadings;
   }
 
-  static async from(
-    blocks: AsyncIterable<readonly ListedDifference[]>,
-    omitsLoneHeadings = false,
-  ): Promise<GroupedRows> {
-    const rows = new GroupedRows(await SpooledList.open(DIFF_PAGE_ROWS), omitsLoneHeadings);
+  static async from(blocks: AsyncIterable<readonly ListedDifference[]>): Promise<GroupedRows> {
+    const rows = new GroupedRows(await SpooledList.open(DIFF_PAGE_ROWS));
     try {
       const pending: ListedDifference[] = [];
       for await (const block of blocks) {
@@ -73,9 +68,9 @@ export class GroupedRows {
       .map((difference) => ({ difference, folder: folderOf(difference.name) }))
       .sort((a, b) => Buffer.compare(a.folder, b.folder));
     const rows: Row[] = [];
-    const lone = this.#omitsLoneHeadings ? findLone(sorted.map(({ folder }) => folder)) : null;
+    const lone = findLone(sorted.map(({ folder }) => folder));
     for (const [index, { difference, folder }] of sorted.entries()) {
-      if (lone?.has(index)) {
+      if (lone.has(index)) {
         rows.push({ ...difference, isLone: true });
         this.#last = null;
         continue;

@@ -50,7 +50,7 @@ export function diffHandlers(
     calls: {
       'diff.locate': (input, { signal }) =>
         locate(readerOf(connection(input)), input.prefix, signal),
-      'diff.page': (input) => comparison(input).page(input.filter, input.page, input),
+      'diff.page': (input) => comparison(input).page(input.filter, input.page, input.earlier),
       'diff.summaries': (input) => comparison(input).summaries(input.indexes),
       'diff.values': (input) => comparison(input).values(input.index),
       'diff.preview': (input, { signal }) =>

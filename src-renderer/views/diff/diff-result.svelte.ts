@@ -213,8 +213,6 @@ export class DiffResult {
         filter: this.filter,
         earlier: this.#listedWith,
         page,
-        omitsLoneHeadings: true,
-        defersSummaries: true,
       };
       const { rows, rowCount, keyCount } = await this.client.call('diff.page', input, { signal });
       if (signal.aborted) return;

@@ -55,7 +55,6 @@ export function requestOf(
 
 export function paramsOf(left: SideForm, right: SideForm, isKey: boolean): ViewParams {
   return {
-    mode: 'compare',
     from: left.clusterId,
     [isKey ? 'key' : 'prefix']: left.prefix,
     rev: left.revision,

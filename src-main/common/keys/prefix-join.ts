@@ -26,6 +26,11 @@ export function findJoinWarning(
   return null;
 }
 
+/** Returns whether a resulting key joins the new prefix and the rest of its name without a separator. */
+export function lacksSeparator(join: PrefixJoin, key: Uint8Array): boolean {
+  return classify(join, key) === 'missing';
+}
+
 function classify({ from, to }: PrefixJoin, key: Uint8Array): JoinWarning['kind'] | null {
   const [oldEnd, newEnd, next] = [charAt(from, -1), charAt(to, -1), charAt(key, to.length)];
   if (newEnd === '' || next === '' || newEnd === oldEnd) return null;

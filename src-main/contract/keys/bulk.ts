@@ -163,6 +163,8 @@ export interface BulkCheck extends RoleVerdict {
   missing?: number | undefined;
   /** Keys that are skipped because they were written after `matchedAt`. Absent if there are none. */
   outdated?: number | undefined;
+  /** The first resulting key in which no separator follows the new prefix. */
+  unjoined?: Uint8Array | undefined;
   sample: BulkSample[];
   isDone: boolean;
 }

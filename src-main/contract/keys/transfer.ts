@@ -215,6 +215,8 @@ export interface ImportCheck extends RoleVerdict {
   same: number;
   /** Existing keys that are skipped. */
   kept: number;
+  /** The first resulting key in which no separator follows the new prefix. */
+  unjoined?: Uint8Array | undefined;
   /** Keys that the user may not read, so that it is unknown whether they exist. They are all forbidden. */
   unreadable?: number;
   /** Overwritten keys that lose their leases. */

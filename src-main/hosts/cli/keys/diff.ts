@@ -20,7 +20,7 @@ import {
 import { countKeys } from './bulk/operation.ts';
 import { StatusLine } from './bulk/status-line.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
-import { warnOfJoin } from './join-warning.ts';
+import { checkJoin } from './join-check.ts';
 import { jsonLine } from './read.ts';
 
 /** The exit codes of diff(1). */
@@ -114,7 +114,7 @@ async function printDifferences(sides: Sides, flags: DiffFlags, output: Output):
     const counterparts = differences.flatMap(({ left, right }) =>
       left && !right ? [destinationOf(left.key, join)] : [],
     );
-    if (!hasWarned) hasWarned = warnOfJoin(join, counterparts, flags, output);
+    if (!hasWarned) hasWarned = checkJoin(join, counterparts, flags, output);
     if (text !== '' && !(await output.write(text))) return EXIT_DIFFERENT;
     status.show('Comparing', read, total);
   }

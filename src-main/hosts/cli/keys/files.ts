@@ -23,7 +23,7 @@ import { listsAllKeys, moreKeys } from './bulk/plan-report.ts';
 import { StatusLine } from './bulk/status-line.ts';
 import { summaryText } from './changes/lines.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
-import { warnOfJoin } from './join-warning.ts';
+import { checkJoin } from './join-check.ts';
 import { warnOfTerminating } from './kubernetes-warning.ts';
 import { jsonLine } from './read.ts';
 import type { ScopeFlags } from './scope.ts';
@@ -117,9 +117,9 @@ async function importStaged(
     if (!skipErrors) throw invalidFile(check);
     output.err(`Skipped: ${errorsOf(check)}\n`);
   }
-  const results = check.sample.map(({ key }) => key);
+  const results = [check.unjoined, ...check.sample.map(({ key }) => key)];
   warnOfTerminating(check, output);
-  warnOfJoin({ from: new Uint8Array(), to: prefix }, results, flags, output);
+  checkJoin({ from: new Uint8Array(), to: prefix }, results, flags, output);
   if (flags.dryRun === true) {
     const overwrites = overwrite
       ? check.changes - except.length

@@ -118,7 +118,15 @@ export class BulkOperations implements Disposable {
       readAndCheck(
         this.#etcd,
         read,
-        { overwrite, keepsLeases, isOwnPast, except, listsForbidden, listsAll },
+        {
+          overwrite,
+          keepsLeases,
+          isOwnPast,
+          except,
+          listsForbidden,
+          listsAll,
+          prefix: choice.prefix,
+        },
         signal,
         this.#retry.clock,
         RoleCheck.begin(this.#access),

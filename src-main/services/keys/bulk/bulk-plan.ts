@@ -1,6 +1,7 @@
 /** Plans a bulk operation key by key, both for the preview and for the run. */
 
 import { compareBytes, successor } from '#base/bytes.ts';
+import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import type { BulkAction, BulkCheck, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk-limits.ts';
@@ -140,6 +141,7 @@ export async function* checkBulk(
   let permanent = 0;
   let detached = 0;
   let outdated = 0;
+  let unjoined: Uint8Array | undefined;
   const unseen = namedKeys(scope);
   // Only a copy compares values.
   const options = { revision: 0, keysOnly: action.kind !== 'copy', access: role.keys };
@@ -148,6 +150,7 @@ export async function* checkBulk(
     for (const { row, target, present, verdict } of page.keys) {
       check.looked += 1;
       unseen.delete(nameOf(row.key));
+      if (target !== null && 'to' in action && lacksSeparator(action, target)) unjoined ??= target;
       if (verdict === 'change' && target !== null) role.noteWrite(target);
       if (verdict === 'change' && action.kind !== 'copy') role.noteWrite(row.key);
       if (verdict === 'change' && row.modRevision > matchedAt) {
@@ -176,6 +179,7 @@ export async function* checkBulk(
     if (permanent > 0) totals.permanent = permanent;
     if (detached > 0) totals.detached = detached;
     if (outdated > 0) totals.outdated = outdated;
+    if (unjoined !== undefined) totals.unjoined = unjoined;
     if (isLast && unseen.size > 0) totals.missing = unseen.size;
     yield isLast ? { ...totals, ...role.verdict(acceptsDenial) } : totals;
   }

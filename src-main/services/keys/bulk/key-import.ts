@@ -1,6 +1,7 @@
 /** Compares an imported file with the cluster, and turns it into steps for the runner. */
 
 import type { Change } from '#common/changes/summary-search.ts';
+import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
@@ -51,6 +52,8 @@ export interface CheckedRules extends ImportRules {
   except?: readonly Uint8Array[] | undefined;
   listsForbidden?: boolean | undefined;
   listsAll?: boolean | undefined;
+  /** The prefix that was added to the keys of the file. */
+  prefix?: Uint8Array | undefined;
 }
 
 interface ImportWork extends ImportChoice {
@@ -91,6 +94,8 @@ export async function* checkImport(
     terminating: 0,
     maybeTerminating: 0,
   };
+  const join = { from: new Uint8Array(), to: choice.prefix ?? new Uint8Array() };
+  let unjoined: Uint8Array | undefined;
   const samples = new Samples(choice.listsAll);
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
   const deferred = new Map<string, Change>();
@@ -111,6 +116,7 @@ export async function* checkImport(
     total,
     revision,
     sample: isDone && choice.listsAll ? samples.all : samples.first,
+    ...(unjoined && { unjoined }),
     faults,
     faultCount,
     isDone,
@@ -125,6 +131,7 @@ export async function* checkImport(
     for (const [i, found] of all.entries()) {
       const { key } = found.entry;
       counts.looked += 1;
+      if (lacksSeparator(join, key)) unjoined ??= new Uint8Array(key);
       if (!role.keys.canRead(key)) {
         counts.unreadable += 1;
         role.noteWrite(key);

@@ -5,6 +5,7 @@
 
 import { compareBytes, equalBytes } from '#base/bytes.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
 import { type BulkCheck, type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import { type ImportCheck, MAX_IMPORT_CHUNK_BYTES } from '#contract/keys/transfer.ts';
@@ -45,6 +46,8 @@ interface Staged {
   /** The leases of the staged keys. */
   leases: Set<string>;
   missing: number;
+  /** See `BulkCheck`. */
+  unjoined?: Uint8Array | undefined;
 }
 
 type StagedFile = Staged & { id: string; name: string } & Pick<
@@ -129,7 +132,7 @@ async function stage(
   flags: CopyAcrossFlags,
   output: Output,
 ): Promise<Staged> {
-  const staged = { looked: 0, onLease: 0, leases: new Set<string>() };
+  const staged: Staged = { looked: 0, onLease: 0, leases: new Set(), missing: 0 };
   const unseen = namedKeys(copy.scope);
   const status = new StatusLine(output);
   for await (const { rows, remaining } of readRows(source, copy.scope, flags.rev ?? 0)) {
@@ -139,6 +142,9 @@ async function stage(
     staged.onLease += rows.filter((row) => row.isLeased).length;
     const copied = rows.filter((row) => !(row.isLeased && flags.skipLeased));
     for (const { lease } of copied) if (lease !== undefined) staged.leases.add(lease);
+    staged.unjoined ??= copied
+      .map(({ key }) => renamed(key, copy))
+      .find((key) => lacksSeparator(copy, key));
     const lines = copied.map(({ key, value, lease }) =>
       jsonLine({ ...asText('key', renamed(key, copy)), ...asText('value', value), lease }),
     );
@@ -220,7 +226,7 @@ async function write(
 
 function asBulkCheck(
   check: ImportCheck,
-  { looked, onLease, missing }: Staged,
+  { looked, onLease, missing, unjoined }: Staged,
   { from, to }: Copy,
   listsAll: boolean,
 ): BulkCheck {
@@ -241,6 +247,7 @@ function asBulkCheck(
     revision,
     detached: check.detached || undefined,
     missing: missing || undefined,
+    unjoined,
     sample,
     forbidden: check.forbidden,
     denial: check.denial,

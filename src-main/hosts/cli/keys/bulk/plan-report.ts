@@ -11,7 +11,7 @@ import { asText } from '#services/keys/files/as-text.ts';
 import { type Output, UsageError } from '../../output/output.ts';
 import { cutItems } from '../../output/terminal.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
-import { warnOfJoin } from '../join-warning.ts';
+import { checkJoin } from '../join-check.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
 import { forbiddenJson, reportDenial, requirePermitted } from './denied-plan.ts';
 import { countKeys, type OperationPlan } from './operation.ts';
@@ -63,10 +63,8 @@ export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): Operat
     const message = `an empty --from selects all keys, which would overwrite ${countKeys(check.replaces)}`;
     throw new UsageError(message, 'add --all if that is what you want');
   }
-  const targets = check.sample
-    .slice(0, MAX_BULK_SAMPLE)
-    .flatMap(({ target }) => (target === null ? [] : [target]));
-  if (plan.join) warnOfJoin(plan.join, targets, flags, output);
+  const targets = check.sample.slice(0, MAX_BULK_SAMPLE).map(({ target }) => target);
+  if (plan.join) checkJoin(plan.join, [check.unjoined, ...targets], flags, output);
   if (flags.dryRun === true) {
     output.out(
       flags.json === true ? planJson(plan) : cutItems(planText(plan, flags), process.stdout),

@@ -136,7 +136,7 @@ export class HistoryModel {
     const after = log.end === 'unread' ? log.shown.after : since.revision;
     const entries = log.shown.entries
       .filter(({ revision }) => revision > since.revision)
-      .map((entry) => this.summaries.addTo(this.#exact.get(entry.revision) ?? entry));
+      .map((entry) => this.summaries.addTo(this.#exactOf(entry)));
     return mergeRows(entries, this.#matchingOwn, { after, upTo: log.shown.upTo });
   });
 
@@ -206,7 +206,10 @@ export class HistoryModel {
   }
 
   /** Replaces a net change with all keys that its revision changed. */
-  async makeExact({ isNet, ...listed }: HistoryEntry, signal: AbortSignal): Promise<void> {
+  async makeExact(
+    { isNet, hidesEarlier: _, ...listed }: HistoryEntry,
+    signal: AbortSignal,
+  ): Promise<void> {
     const [named] = listed.changes;
     if (!isNet || named === undefined) return;
     const { clusterId, filter } = this;
@@ -220,6 +223,12 @@ export class HistoryModel {
     const others = exact.changes.filter(({ key }) => !equalBytes(key, named.key));
     const changes = [named, ...others].slice(0, exact.changes.length);
     this.#exact.set(revision, { ...listed, ...exact, changes, atMs });
+  }
+
+  /** Whether earlier changes are hidden depends on the list, which a replay changes. */
+  #exactOf(entry: HistoryEntry): HistoryEntry {
+    const exact = this.#exact.get(entry.revision);
+    return exact && entry.hidesEarlier ? { ...exact, hidesEarlier: true } : (exact ?? entry);
   }
 
   /** Reads the journals of new operations. A running one is read again only when it stops, because that is slow. */

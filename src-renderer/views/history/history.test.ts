@@ -147,6 +147,20 @@ describe('an expensive history', () => {
     expect(log.net?.upTo).toBe(19_900 - REPLAY_STEP);
   });
 
+  it('lists the net changes again if a stopped replay has replaced the row of a busy key', async () => {
+    const { log, pending, netSpans, revisions } = await openExpensive();
+    await log.readOlder([]);
+    Object.assign(log.shown?.entries[1] ?? {}, { hidesEarlier: true });
+    const replaying = log.replayAll([]);
+    pending[0]?.resolve();
+    await expect.poll(() => pending).toHaveLength(2);
+    log.replay?.abort();
+    await replaying;
+    const upTo = 19_900 - REPLAY_STEP;
+    expect(netSpans.at(-1)).toEqual([upTo, upTo]);
+    expect(revisions()).toEqual([20_000, 19_900, upTo - 1, upTo - 8_000]);
+  });
+
   it('reads an older page during a poll, and keeps its error after the poll', async () => {
     const { log, pending, revisions } = await openExpensive();
     const polling = log.readNewer();

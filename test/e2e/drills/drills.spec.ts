@@ -69,11 +69,15 @@ for (const store of [STORES[0], STORES[2]] as Store[]) {
           await expect(id('revert-run')).toBeDisabled();
           await screenshots(page, 'revert-unlisted');
           await page.keyboard.press('Escape');
+          await id('history-clear').click();
           await id('history-replay').click();
           await id('replay-confirm').click();
-          await expect(id('history-net')).toBeHidden();
+          // The replay pauses after 100 changes, and the net changes before them are listed again.
+          await expect(id('history-entry').nth(3)).toBeVisible();
+          await expect(id('history-replay')).toBeEnabled();
           await previewAll();
         }
+        await expect(id('revert-run')).toBeEnabled();
         await id('revert-run').click();
         await id('bulk-outcome').waitFor();
         for (const { key } of drill.keys.old) expected.set(key, 'good');

@@ -147,6 +147,7 @@ export class EventLog {
     return this.#readOlder(async () => {
       const replay = new AbortController();
       this.replay = replay;
+      const busy = this.shown?.entries.filter(({ hidesEarlier }) => hidesEarlier) ?? [];
       try {
         for (let found = 0; found < REPLAY_ENTRIES && this.net !== null && !this.isReplaced;) {
           found += await this.#replayStep(this.net, known, replay.signal);
@@ -155,8 +156,22 @@ export class EventLog {
         if (!replay.signal.aborted) throw error;
       } finally {
         this.replay = null;
+        await this.#relistNet(busy, known);
       }
     });
+  }
+
+  /**
+   * A replay that pauses may have replaced the only row of a busy key. The remaining net changes are then read again,
+   * so that they have the key's next write, which shows that earlier ones are still missing.
+   */
+  async #relistNet(busy: readonly HistoryEntry[], known: readonly RevisionSpan[]): Promise<void> {
+    const { shown, net } = this;
+    if (shown === null || net === null || this.isReplaced) return;
+    if (!busy.some(({ revision }) => revision > net.upTo)) return;
+    const entries = shown.entries.filter(({ revision }) => revision > net.upTo);
+    this.shown = { ...shown, entries, after: net.upTo, reachesMs: undefined };
+    await this.#append(known);
   }
 
   /** Holds the entries that follow the known ones, and returns their number. */

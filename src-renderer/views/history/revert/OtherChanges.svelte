@@ -30,7 +30,7 @@ const others = new Latest(() => {
 </script>
 
 {#if target.cutAt}<p class="t-warn" data-testid="revert-cut">{w('runCut', { revision: target.cutAt })}</p>{/if}
-{#if target.isNet}<p class="t-warn" data-testid="revert-net">{w('mayLackNet')}</p>{/if}
+{#if target.isNet && !target.hidingCount}<p class="t-warn" data-testid="revert-net">{w('mayLackNet')}</p>{/if}
 {#if others.error !== undefined}
   <p class="t-warn" data-testid="revert-neighbours-unknown">{w('othersFailed', { error: errorText(others.error) })}</p>
 {:else if others.value === undefined}

@@ -7,8 +7,8 @@ import {
 import { addChange, emptyEntry } from '#services/history/entry.ts';
 import { mapInParallel } from '#services/shared/parallel.ts';
 import type { Target } from '../../target/cluster.ts';
-import { countChanges, namesAllKeys } from './lines.ts';
-import type { ChangeListing, ListedEntry } from './listing.ts';
+import { countChanges, type ListedEntry, namesAllKeys } from './lines.ts';
+import type { ChangeListing } from './listing.ts';
 import { searchOf } from './query.ts';
 
 /** An exact entry of an old revision costs a list of keys, so only this many net changes are checked for hidden keys. */

@@ -5,14 +5,15 @@ import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/out
 import { columnsOf } from '../../output/terminal.ts';
 import { type ClusterFlags, type Target, withCluster } from '../../target/cluster.ts';
 import { withAllKeys } from './all-keys.ts';
-import { countChanges, entryJson, formatTime, keyLines, terminalLine } from './lines.ts';
 import {
-  ChangeListing,
-  countRevisions,
-  describeOmissions,
+  countChanges,
+  entryJson,
+  formatTime,
+  keyLines,
   type ListedEntry,
-  mayLackChanges,
-} from './listing.ts';
+  terminalLine,
+} from './lines.ts';
+import { ChangeListing, countRevisions, describeOmissions, mayLackChanges } from './listing.ts';
 import { type FilterFlags, hasNamedRange, queryOf } from './query.ts';
 import { parseRevisions, spanOf } from './revisions.ts';
 

@@ -13,10 +13,14 @@ import { widthOf } from '../../output/table.ts';
 import { cutLine } from '../../output/terminal.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
-import type { ListedEntry } from './listing.ts';
 
 const KINDS: readonly ChangeKind[] = ['created', 'changed', 'deleted'];
 const MAX_TERMINAL_KEYS = 3;
+
+export interface ListedEntry extends HistoryEntry {
+  /** The first revision of the named range, if the list may lack earlier changes of these keys in that range. */
+  netSince?: number | undefined;
+}
 
 export interface LineLayout extends EscapeOptions {
   revisionChars: number;

@@ -15,6 +15,7 @@ import type { Output } from '../../output/output.ts';
 import type { Target } from '../../target/cluster.ts';
 import { ExplainedDenial, explainDenial } from '../denial-hint.ts';
 import { isExpensive } from '../expensive-replay.ts';
+import type { ListedEntry } from './lines.ts';
 import {
   type ChangeQuery,
   findPeriodStart,
@@ -30,11 +31,6 @@ const MAX_GAP = 1_000;
 /** If the net changes lack at most this many revisions of a named span, each is read separately, which is exact. */
 const MAX_REREAD = 32;
 const CONCURRENT_REREADS = 8;
-
-export interface ListedEntry extends HistoryEntry {
-  /** The first revision of the named range, if the list may lack earlier changes of these keys in that range. */
-  netSince?: number | undefined;
-}
 
 export interface ListedPage extends RevisionSpan {
   /** Newest first. */

@@ -13,14 +13,8 @@ import {
 import type { Output } from '../../output/output.ts';
 import type { Target } from '../../target/cluster.ts';
 import { StatusLine } from '../bulk/status-line.ts';
-import { countChanges } from './lines.ts';
-import {
-  ChangeListing,
-  countRevisions,
-  describeOmissions,
-  type ListedEntry,
-  type Omissions,
-} from './listing.ts';
+import { countChanges, type ListedEntry } from './lines.ts';
+import { ChangeListing, countRevisions, describeOmissions, type Omissions } from './listing.ts';
 import { chooseParts, type NamedKeys } from './piped-keys.ts';
 import type { ChangeQuery } from './query.ts';
 

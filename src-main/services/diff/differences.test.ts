@@ -1,3 +1,4 @@
+// @module-tag integration
 import { expect, it, onTestFinished } from 'vitest';
 import { expectToCross } from '#base/testing/thresholds.ts';
 import type { SelectionStep } from '#contract/diff/diff.ts';

@@ -1,3 +1,4 @@
+// @module-tag integration
 /** Checks that the transcripts match their scripts and cover the manual's fields, and that the comparison finds breaks. */
 import { globSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -100,12 +100,12 @@ test.each([true, false])(
     const fake = new FakeClient();
     const task = new Task();
     const { app, close } = renderInApp(CallError, { call: task });
-    task.run(fake.client, 'keys.goOn', { clusterId: 'c1', id: 'b1' }, { write: WRITE });
+    task.run(fake.client, 'keys.resume', { clusterId: 'c1', id: 'b1' }, { write: WRITE });
     if (isClosed) {
       close();
       task.cancelUnlessWriting();
     }
-    fake.lastStream('keys.goOn').end(failure());
+    fake.lastStream('keys.resume').end(failure());
     await settled();
     expect(app.toasts.current?.text).toBe(isClosed ? REPORT : undefined);
     expect(task.errorText).toBe(isClosed ? '' : 'No leader.');

@@ -109,7 +109,7 @@ describe('no copy of an imported file remains', inFull, () => {
     ['another file', () => stage().then(() => client.call('keys.importOpen', { clusterId }))],
     [
       'a dismissed operation',
-      () => runImport().then(() => client.call('keys.putAway', { clusterId, id: 'b1' })),
+      () => runImport().then(() => client.call('keys.forget', { clusterId, id: 'b1' })),
     ],
     [
       'an unreadable operation that a command refuses to undo, and dismisses',

@@ -149,7 +149,7 @@ export class SharedApp {
         return true;
       });
       await app.follow('keys.operations', dev, async (all) => {
-        for (const { id } of all) await app.call('keys.putAway', { ...dev, id });
+        for (const { id } of all) await app.call('keys.forget', { ...dev, id });
         return true;
       });
       // Create a new revision to compact to, because the latest one may already be compacted.

@@ -141,7 +141,7 @@ function describeData(release: string): void {
         'resumes and then undoes a cancelled import',
         'b3',
         '/resumed/',
-        { 'keys.goOn': MANY, 'keys.bulkUndo': 0 },
+        { 'keys.resume': MANY, 'keys.bulkUndo': 0 },
       ],
       ['undoes a cancelled move', 'b4', '/moved/', { 'keys.bulkUndo': MANY }],
     ])('%s', async (_, id, prefix, steps) => {

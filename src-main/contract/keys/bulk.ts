@@ -123,7 +123,7 @@ export const KEY_BULK_STREAMS = {
     effect: 'destroy',
     needs: 'write',
   },
-  /** Reports the snapshot, if any, that `keys.undoCheck`, `keys.bulkUndo` or `keys.goOn` downloads for this `id`. */
+  /** Reports the snapshot, if any, that `keys.undoCheck`, `keys.bulkUndo` or `keys.resume` downloads for this `id`. */
   'keys.undoDownload': {
     input: inCluster({ id: bulkId }),
     output: gives<UndoDownload>(),

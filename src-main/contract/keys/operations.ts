@@ -15,7 +15,7 @@ export type EditVerb = 'create' | 'save' | 'delete';
 
 export const KEY_OPERATION_CALLS = {
   /** Deletes an operation and its undo data. Throws FailedPrecondition while it is running. */
-  'keys.putAway': {
+  'keys.forget': {
     input: inCluster({ id: bulkId }),
     output: gives<Record<string, never>>(),
     effect: 'app',
@@ -26,16 +26,16 @@ export const KEY_OPERATION_STREAMS = {
   /** Sends all operations, newest first, immediately and whenever one makes progress. */
   'keys.operations': { input: inCluster({}), output: gives<KeyOperation[]>(), effect: 'app' },
   /** Resumes a cancelled or interrupted operation or undo. */
-  'keys.goOn': {
+  'keys.resume': {
     input: inCluster({ id: bulkId, stays, ifExpensive }),
     output: gives<BulkProgress>(),
     effect: 'destroy',
     needs: 'write',
   },
   /** Lists the keys that an operation skipped, in pages. */
-  'keys.leftAlone': {
+  'keys.skipped': {
     input: inCluster({ id: bulkId }),
-    output: gives<LeftKey[]>(),
+    output: gives<SkippedKey[]>(),
     effect: 'app',
   },
 } as const satisfies Calls;
@@ -98,7 +98,7 @@ export interface KeyOperation {
   error: string | null;
 }
 
-export interface LeftKey extends BulkSkippedKey {
+export interface SkippedKey extends BulkSkippedKey {
   /**
    * changed: the key was modified or deleted. leaseEnded: its lease has expired. tooLarge: the cluster rejects its
    * size.

@@ -54,7 +54,7 @@ export const USER_CALLS = {
     needs: 'users',
   },
   /** Switches to root by using the app's client certificate. Only for local clusters with generated certificates. */
-  'users.goOnAsRoot': {
+  'users.switchToRoot': {
     input: inCluster({}),
     output: gives<Record<string, never>>(),
     effect: 'app',

@@ -88,7 +88,7 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     const change = client.call('users.setPassword', { clusterId, name: 'root', password: 'no' });
     await expect(change).rejects.toMatchObject({ code: 'PermissionDenied' });
     expect(`root:${(await readFile(password, 'utf8')).trim()}`).toBe(root);
-    await client.call('users.goOnAsRoot', { clusterId });
+    await client.call('users.switchToRoot', { clusterId });
     expect(await client.call('users.table', { clusterId })).toMatchObject({ me: 'root' });
 
     // A user without a password authenticates with a certificate issued to that name.
@@ -105,7 +105,7 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     // Disabling security also works when logged in without permissions, because the app's user owns the cluster.
     await client.call('users.logIn', mia);
     await client.call('clusters.unsecure', { clusterId });
-    await expect(client.call('users.goOnAsRoot', { clusterId })).rejects.toMatchObject({
+    await expect(client.call('users.switchToRoot', { clusterId })).rejects.toMatchObject({
       code: 'FailedPrecondition',
     });
     expect(etcdctl('--endpoints', plain, 'get', '/k', '--print-value-only')).toBe('1\n');

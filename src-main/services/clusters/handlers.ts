@@ -12,7 +12,7 @@ import { identifyAddresses, listProtected } from './protected-clusters.ts';
 type Prefix =
   'cluster' | 'clusters' | 'engines' | 'kubernetes' | 'nodes' | 'profiles' | 'secrets' | 'ssh';
 /** The calls on users that also read or change the app's own login. */
-type LoginCall = 'logIn' | 'certificate' | 'goOnAsRoot' | 'setPassword' | 'enable' | 'disable';
+type LoginCall = 'logIn' | 'certificate' | 'switchToRoot' | 'setPassword' | 'enable' | 'disable';
 type Names = `${Prefix}.${string}` | `users.${LoginCall}`;
 
 export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Names> {
@@ -107,7 +107,7 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
       },
       'users.logIn': ({ clusterId, ...user }) => done(clusters.logins.logIn(clusterId, user)),
       'users.certificate': ({ clusterId, name }) => clusters.logins.certificate(clusterId, name),
-      'users.goOnAsRoot': ({ clusterId }) => done(clusters.logins.switchToRoot(clusterId)),
+      'users.switchToRoot': ({ clusterId }) => done(clusters.logins.switchToRoot(clusterId)),
       'users.setPassword': ({ clusterId, ...user }) =>
         done(clusters.logins.setPassword(clusterId, user)),
       'users.enable': ({ clusterId, password, expectOff }) =>

@@ -54,7 +54,7 @@ const en = {
   one_overwrite: 'Another key will be overwritten.',
   do_keys_importRun: 'Keys will be imported from a file and may overwrite existing keys.',
   do_keys_bulkUndo: 'The undo will delete the keys that were created, and restore earlier values.',
-  do_keys_goOn: 'A bulk operation will resume and change or delete many keys.',
+  do_keys_resume: 'A bulk operation will resume and change or delete many keys.',
   do_sample_stop: 'The sample application will stop, and its keys and leases will be removed.',
   do_leases_revoke: {
     one: '{n} lease will be revoked, and its keys deleted.',
@@ -131,7 +131,7 @@ const zh: Translation<typeof en> = {
   one_overwrite: '将覆盖另一个键。',
   do_keys_importRun: '从文件导入键，可能覆盖已有的键。',
   do_keys_bulkUndo: '撤销将删除新建的键，并恢复之前的值。',
-  do_keys_goOn: '继续执行批量操作，将更改或删除大量键。',
+  do_keys_resume: '继续执行批量操作，将更改或删除大量键。',
   do_sample_stop: '停止示例应用，并删除它的键和租约。',
   do_leases_revoke: '撤销 {n} 个租约，并删除其上的键。',
   do_members_forceNewCluster: '一个节点将成为集群的唯一成员。',

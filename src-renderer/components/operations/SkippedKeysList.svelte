@@ -1,7 +1,7 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
-import type { LeftKey } from '#contract/keys/operations.ts';
+import type { SkippedKey } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import CopyButton from '../controls/CopyButton.svelte';
@@ -31,7 +31,7 @@ function nameAt(index: number): string | undefined {
   return one && displayBytes(one.key);
 }
 
-function whyOf({ why, modRevision, expectModRevision }: LeftKey): string {
+function whyOf({ why, modRevision, expectModRevision }: SkippedKey): string {
   if (why !== 'changed') return w(why);
   if (modRevision === 0) return w('deletedSince');
   return w(expectModRevision === 0 ? 'madeSince' : 'changedSince', { revision: modRevision });
@@ -44,11 +44,11 @@ function whyOf({ why, modRevision, expectModRevision }: LeftKey): string {
 {#if left.count > 0}
   <section data-testid="left-keys">
     <header>
-      <h3>{w('leftAlone', { n: left.count })}</h3>
+      <h3>{w('skippedCount', { n: left.count })}</h3>
       <CopyButton text={() => left.toText()} label={w('copyLeft')} withLabel testid="left-keys-copy" />
     </header>
     <div class="rows" style:height="{Math.min(left.count, MAX_ROWS) * app.rowPx + 1}px">
-      <VirtualList count={left.count} label={w('leftAlone', { n: left.count })} kind="listbox">
+      <VirtualList count={left.count} label={w('skippedCount', { n: left.count })} kind="listbox">
         {#snippet row(i: number)}
           {@const one = left.at(i)}
           {#if one !== undefined}

@@ -10,7 +10,7 @@ export class OperationsModel {
   readonly client: ContractClient;
   readonly clusterId: string;
   readonly #list = new Task<'keys.operations'>();
-  readonly #resumed = new Task<'keys.goOn'>();
+  readonly #resumed = new Task<'keys.resume'>();
   readonly #action = new Call();
   readonly #hasOperations: boolean;
 
@@ -93,10 +93,10 @@ export class OperationsModel {
     const { clusterId } = this;
     this.actionId = id;
     this.#action.reset();
-    const write = { action: 'keys.goOn', clusterId } as const;
+    const write = { action: 'keys.resume', clusterId } as const;
     this.#resumed.run(
       this.client,
-      'keys.goOn',
+      'keys.resume',
       { clusterId, id, stays: true, ifExpensive: 'skip' },
       { write },
     );
@@ -107,7 +107,7 @@ export class OperationsModel {
   }
 
   forget(id: string): Promise<void> {
-    return this.#call('keys.putAway', id);
+    return this.#call('keys.forget', id);
   }
 
   dispose(): void {
@@ -115,7 +115,7 @@ export class OperationsModel {
     this.#resumed.cancelUnlessWriting();
   }
 
-  async #call(action: 'keys.bulkCancel' | 'keys.putAway', id: string): Promise<void> {
+  async #call(action: 'keys.bulkCancel' | 'keys.forget', id: string): Promise<void> {
     const { clusterId } = this;
     this.actionId = id;
     this.#action.reset();

@@ -97,15 +97,15 @@ describe('bulk operations', () => {
   it('are resumed so that they outlive the UI', () => {
     const { fake, model } = setup(operation('b2'), operation('b1', 'failed'));
     model.resume('b1');
-    expect(fake.lastStream('keys.goOn').input).toEqual({
+    expect(fake.lastStream('keys.resume').input).toEqual({
       clusterId: 'c1',
       id: 'b1',
       stays: true,
       ifExpensive: 'skip',
     });
-    fake.lastStream('keys.goOn').push({ ...PROGRESS, id: 'b1' });
+    fake.lastStream('keys.resume').push({ ...PROGRESS, id: 'b1' });
     // A later failure is reported through the operation list.
-    fake.lastStream('keys.goOn').end(new ContractCallError('NoLeader', 'no leader'));
+    fake.lastStream('keys.resume').end(new ContractCallError('NoLeader', 'no leader'));
     expect(model.actionError).toBeNull();
   });
 
@@ -113,15 +113,15 @@ describe('bulk operations', () => {
     const { fake, model } = setup(operation('b1', 'failed'));
     const busy = new ContractCallError('FailedPrecondition', 'another one runs');
     model.resume('b1');
-    fake.lastStream('keys.goOn').end(busy);
+    fake.lastStream('keys.resume').end(busy);
     expect(model.actionError).toBe(busy);
     model.resume('b1');
     fake
-      .lastStream('keys.goOn')
+      .lastStream('keys.resume')
       .end(new ContractCallError('Cancelled', 'not confirmed', null, { outcome: 'notApplied' }));
     expect(model.actionError).toBeNull();
     const away = model.forget('b1');
-    fake.lastCall('keys.putAway').reject(busy);
+    fake.lastCall('keys.forget').reject(busy);
     await away;
     expect(model.actionError).toBe(busy);
   });
@@ -153,8 +153,8 @@ it('copies the names of all skipped keys verbatim', () => {
   const fake = new FakeClient();
   const left = new SkippedKeys(fake.client, 'c1', 'b1');
   const one = (key: Uint8Array) => ({ key, why: 'changed', expectModRevision: 1, modRevision: 2 });
-  fake.lastStream('keys.leftAlone').push([one(utf8Encode('C:\\a'))], [one(utf8Encode('/a\nb'))]);
+  fake.lastStream('keys.skipped').push([one(utf8Encode('C:\\a'))], [one(utf8Encode('/a\nb'))]);
   expect([left.count, left.toText()]).toEqual([2, 'C:\\a\n/a\\x0ab\n']);
   left.cancel();
-  expect(fake.lastStream('keys.leftAlone').closed).toBe(true);
+  expect(fake.lastStream('keys.skipped').closed).toBe(true);
 });

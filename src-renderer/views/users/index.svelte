@@ -149,8 +149,8 @@ function listRareActions(): MenuItem[] {
 }
 
 function switchToRoot(): void {
-  const write = { action: 'users.goOnAsRoot', clusterId: cluster.id } as const;
-  void new Call().write(write, () => model.change('users.goOnAsRoot', {}));
+  const write = { action: 'users.switchToRoot', clusterId: cluster.id } as const;
+  void new Call().write(write, () => model.change('users.switchToRoot', {}));
 }
 
 function about({ kind, name }: Chosen): string {

@@ -11,7 +11,7 @@ export const POLL_MS = 5_000;
 const POLL_MS_PER_ROW = 250;
 
 export type UserChange =
-  | 'users.goOnAsRoot'
+  | 'users.switchToRoot'
   | 'users.add'
   | 'users.setPassword'
   | 'users.setRoles'

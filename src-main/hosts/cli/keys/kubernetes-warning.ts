@@ -31,7 +31,7 @@ function affectedBy(name: CallName | StreamName, input: unknown): AffectedKeys[]
     case 'keys.importCheck':
       return [{ prefix: (input as StreamParsed<'keys.importCheck'>).prefix ?? new Uint8Array() }];
     case 'keys.bulkUndo':
-    case 'keys.goOn':
+    case 'keys.resume':
       return [EVERY_KEY];
     default:
       return null;

@@ -231,7 +231,7 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
       ];
       await compare(['--cluster', id], files(program));
       await withoutApp(() => compare(files(client), files(client)));
-      await app.client.call('users.goOnAsRoot', { clusterId: id });
+      await app.client.call('users.switchToRoot', { clusterId: id });
       expect(await put('/secret/x', files(client))).toMatchObject({ code: 0 });
       expect(await put('/secret/x', files(program))).toMatchObject({ code: 1 });
       const codes = { 'root:wrong': 2, 'somebody:word': 2, 'root:secret': 0 };

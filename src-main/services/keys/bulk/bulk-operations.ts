@@ -12,7 +12,7 @@ import type {
   BulkScope,
   UndoCheck,
 } from '#contract/keys/bulk.ts';
-import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
+import type { KeyOperation, SkippedKey } from '#contract/keys/operations.ts';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { diffMessage } from '#messages/diff.ts';
@@ -318,7 +318,7 @@ export class BulkOperations implements Disposable {
     return revisions;
   }
 
-  skippedKeys(id: string, sink: StreamSink<LeftKey[]>): StreamSource {
+  skippedKeys(id: string, sink: StreamSink<SkippedKey[]>): StreamSource {
     const folder = this.#folder;
     return pausable(sink, async function* () {
       const journal = await folder.open(id);

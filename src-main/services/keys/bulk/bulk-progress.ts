@@ -1,7 +1,7 @@
 /** The progress of a bulk operation, and how each transaction advances it. */
 
 import type { BulkProgress } from '#contract/keys/bulk.ts';
-import type { LeftKey } from '#contract/keys/operations.ts';
+import type { SkippedKey } from '#contract/keys/operations.ts';
 import { type BulkStep, type Cursor, sizeOf } from '../bulk-change.ts';
 
 /** Conflicts that are reported by name. All conflicts are counted and journaled. */
@@ -43,7 +43,7 @@ export const NOTHING_DONE: RunProgress = {
 
 /** Steps that were skipped because a condition failed. */
 export interface SkippedSteps {
-  keys: readonly LeftKey[];
+  keys: readonly SkippedKey[];
   /** Number of keys that the steps would have changed. */
   size: number;
 }

@@ -9,7 +9,7 @@
 
 import { systemClock } from '#base/clock.ts';
 import { errorMessage } from '#base/errors.ts';
-import type { LeftKey } from '#contract/keys/operations.ts';
+import type { SkippedKey } from '#contract/keys/operations.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { clusterReplaced, isOverLimit, type RemoteError } from '#remote/errors.ts';
 import type { Distance } from '../../shared/distance.ts';
@@ -331,7 +331,7 @@ function attemptOf(steps: readonly BulkStep[]): PendingAttempt {
 /** Moves steps from an attempt that was not applied to its skipped steps. */
 function without(
   { steps, skipped, position }: PendingAttempt,
-  refusals: ReadonlyMap<BulkStep, LeftKey>,
+  refusals: ReadonlyMap<BulkStep, SkippedKey>,
 ): PendingAttempt {
   const keys = [...skipped.keys, ...refusals.values()];
   return {

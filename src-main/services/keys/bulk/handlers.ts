@@ -52,7 +52,7 @@ export function bulkHandlers(
       'keys.bulkCancel': (input) => done(cluster(input).bulk.cancel(input.id)),
       'keys.undoCheck': (input, { signal }) =>
         cluster(input).bulk.checkUndo(input.id, signal, undoPolicy(input), input),
-      'keys.putAway': (input) => done(cluster(input).bulk.dismiss(input.id)),
+      'keys.forget': (input) => done(cluster(input).bulk.dismiss(input.id)),
     },
     streams: {
       'keys.export': {
@@ -85,7 +85,7 @@ export function bulkHandlers(
         mode: 'latest',
         open: (input, sink) => cluster(input).bulk.downloads.follow(input.id, sink),
       },
-      'keys.goOn': {
+      'keys.resume': {
         mode: 'latest',
         open: (input, sink) => cluster(input).bulk.resume(input, sink, undoPolicy(input)),
       },
@@ -93,7 +93,7 @@ export function bulkHandlers(
         mode: 'latest',
         open: (input, sink) => cluster(input).bulk.follow(sink),
       },
-      'keys.leftAlone': {
+      'keys.skipped': {
         mode: 'queue',
         sizeOf: (page) => ({ count: page.length, bytes: 0 }),
         open: ({ clusterId, id }, sink) => cluster({ clusterId }).bulk.skippedKeys(id, sink),

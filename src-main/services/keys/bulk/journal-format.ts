@@ -13,7 +13,7 @@
  */
 import { z } from 'zod';
 import type { BulkAction, BulkScope, BulkSkippedKey } from '#contract/keys/bulk.ts';
-import type { LeftKey } from '#contract/keys/operations.ts';
+import type { SkippedKey } from '#contract/keys/operations.ts';
 import type { BulkChange, BulkStep, Cursor } from '../bulk-change.ts';
 import type { Attempt, RunProgress, SourcePosition } from './bulk-progress.ts';
 import type { EditInfo, OperationHeader, Work } from './operation-header.ts';
@@ -170,7 +170,12 @@ interface StoredProgress {
 export type JournalEntry =
   | { kind: 'attempt'; attempt: Attempt }
   /** The outcome of the preceding attempt. `revision` is null if none of its steps was applied. */
-  | { kind: 'outcome'; revision: number | null; skipped: readonly LeftKey[]; progress: RunProgress }
+  | {
+      kind: 'outcome';
+      revision: number | null;
+      skipped: readonly SkippedKey[];
+      progress: RunProgress;
+    }
   | { kind: 'stop'; progress: RunProgress };
 
 /** Releases up to 0.12.0 added this entry while the file of pending writes listed any. It has no effect. */
@@ -375,7 +380,7 @@ function toStoredConflict(conflict: BulkSkippedKey): StoredSkippedKey {
 // The remaining types have the same field names on disk and in memory, so one function converts in both directions. If
 // a field is renamed in memory, that function no longer compiles and must be split in two.
 
-function copySkippedKey(skipped: LeftKey | StoredSkippedKey): LeftKey & StoredSkippedKey {
+function copySkippedKey(skipped: SkippedKey | StoredSkippedKey): SkippedKey & StoredSkippedKey {
   const { key, why, expectModRevision, modRevision } = skipped;
   return { key, why, expectModRevision, modRevision };
 }

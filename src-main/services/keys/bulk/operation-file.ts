@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { isDiskFull } from '#base/errors.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
-import type { LeftKey } from '#contract/keys/operations.ts';
+import type { SkippedKey } from '#contract/keys/operations.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import { RecordFile } from '../../shared/record-file.ts';
@@ -146,7 +146,7 @@ export class OperationFile implements BulkJournal {
   }
 
   /** Yields the skipped keys in journal order. */
-  async *skippedKeys(): AsyncGenerator<readonly LeftKey[]> {
+  async *skippedKeys(): AsyncGenerator<readonly SkippedKey[]> {
     for (let entry = 1; entry < this.#records.length; entry++) {
       const record = await this.#entryAt(entry);
       if (record.kind === 'outcome' && record.skipped.length > 0) yield record.skipped;

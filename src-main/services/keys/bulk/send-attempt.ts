@@ -1,6 +1,6 @@
 /** Sends the transaction of one attempt, and determines what became of it. */
 
-import type { LeftKey } from '#contract/keys/operations.ts';
+import type { SkippedKey } from '#contract/keys/operations.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { TxnResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -21,7 +21,7 @@ export type SendResult =
   /** Nothing was applied. Each refused step has the key to report as skipped. `steps` replaces those of the attempt. */
   | {
       kind: 'rejected';
-      refusals: ReadonlyMap<BulkStep, LeftKey>;
+      refusals: ReadonlyMap<BulkStep, SkippedKey>;
       steps?: readonly BulkStep[];
       isUnverified?: true;
     }
@@ -71,7 +71,10 @@ export async function sendAttempt(
   }
 }
 
-export function skippedKey({ key, expectModRevision }: BulkChange, why: LeftKey['why']): LeftKey {
+export function skippedKey(
+  { key, expectModRevision }: BulkChange,
+  why: SkippedKey['why'],
+): SkippedKey {
   return { key, why, expectModRevision, modRevision: expectModRevision };
 }
 
@@ -129,7 +132,7 @@ async function conflicting(
   etcd: AttemptEtcd,
   steps: readonly BulkStep[],
   { responses }: TxnResponse,
-): Promise<ReadonlyMap<BulkStep, LeftKey>> {
+): Promise<ReadonlyMap<BulkStep, SkippedKey>> {
   const found = responses.map(({ response }) =>
     response?.$case === 'responseRange' ? (response.value.kvs[0]?.modRevision ?? 0) : 0,
   );
@@ -169,7 +172,7 @@ async function findExpiredLeases(
     return { kind: 'failed', error, mayBeApplied: false };
   }
   const steps = deletesExpired ? sent.map((step) => withoutExpiredValues(step, ended)) : sent;
-  const refusals = new Map<BulkStep, LeftKey>();
+  const refusals = new Map<BulkStep, SkippedKey>();
   for (const step of steps) {
     const expired = step.changes.find(({ put }) => ended.has(leaseOf(put)));
     if (expired !== undefined) refusals.set(step, skippedKey(expired, 'leaseEnded'));

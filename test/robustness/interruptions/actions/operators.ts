@@ -73,7 +73,7 @@ export function createOperator(scene: Scene, writesPerKey: number): Operator {
   if (scene.episode.driver === 'contract') {
     return {
       list: () => listThroughContract(scene),
-      resume: async (id) => toOutcome(await scene.collect('keys.goOn', { id })),
+      resume: async (id) => toOutcome(await scene.collect('keys.resume', { id })),
       undo: async (id) => toOutcome(await scene.collect('keys.bulkUndo', { id })),
     };
   }

@@ -12,7 +12,7 @@ import { StatusLine } from './status-line.ts';
 import { type DownloadFlag, UNCHECKED_DELETIONS, withUndoHistory } from './undo-history.ts';
 
 type OperationStream =
-  'keys.bulkRun' | 'keys.importRun' | 'history.revert' | 'keys.bulkUndo' | 'keys.goOn';
+  'keys.bulkRun' | 'keys.importRun' | 'history.revert' | 'keys.bulkUndo' | 'keys.resume';
 
 export interface OperationPlan extends DownloadFlag {
   /** The number of writes in the preview. Only a preview can show that there is nothing to do. */
@@ -127,9 +127,9 @@ async function followToEnd<N extends OperationStream>(
     });
   };
   try {
-    if (name !== 'keys.bulkUndo' && name !== 'keys.goOn') await follow(input);
+    if (name !== 'keys.bulkUndo' && name !== 'keys.resume') await follow(input);
     else {
-      const undo = { ...plan, id: (input as StreamInput<'keys.goOn'>).id };
+      const undo = { ...plan, id: (input as StreamInput<'keys.resume'>).id };
       await withUndoHistory(target, undo, output, (ifExpensive) =>
         follow({ ...input, ifExpensive }),
       );

@@ -3,7 +3,7 @@
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { UndoCheck } from '#contract/keys/bulk.ts';
-import type { KeyOperation, LeftKey } from '#contract/keys/operations.ts';
+import type { KeyOperation, SkippedKey } from '#contract/keys/operations.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output } from '../../output/output.ts';
 import { table } from '../../output/table.ts';
@@ -33,7 +33,7 @@ export interface OperationFlags extends ClusterFlags, EscapeOptions, DownloadFla
 /** How long `cancel` waits for another process. The request stays in effect afterwards. */
 const STOP_WAIT_MS = 15_000;
 
-const WHY: Readonly<Record<LeftKey['why'], string>> = {
+const WHY: Readonly<Record<SkippedKey['why'], string>> = {
   changed: 'modified by another client or operation',
   leaseEnded: 'its lease has expired or was revoked',
   tooLarge: 'too large for the cluster or its proxy',
@@ -74,7 +74,7 @@ async function listSkipped(
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
-  await client.follow('keys.leftAlone', { clusterId, id }, async (keys) => {
+  await client.follow('keys.skipped', { clusterId, id }, async (keys) => {
     const lines = keys.map(({ key, why, modRevision }) =>
       flags.json === true
         ? jsonLine({ ...asText('key', key), why })
@@ -208,7 +208,7 @@ export function resumeOperation(
       download: flags.download,
     };
     const input = { clusterId: target.clusterId, id };
-    return runOperation(target, 'keys.goOn', input, plan, flags, output);
+    return runOperation(target, 'keys.resume', input, plan, flags, output);
   });
 }
 
@@ -219,9 +219,9 @@ export function forgetOperation(
 ): Promise<number> {
   return withCluster({ ...flags, keeps: true, operationId: id }, output, async (target) => {
     await operation(target, id);
-    await target.client.call('keys.putAway', { clusterId: target.clusterId, id });
+    await target.client.call('keys.forget', { clusterId: target.clusterId, id });
     output.out(
-      flags.json === true ? jsonLine({ putAway: id }) : `Deleted ${id} and its undo data\n`,
+      flags.json === true ? jsonLine({ forgotten: id }) : `Deleted ${id} and its undo data\n`,
     );
     return EXIT_OK;
   });

@@ -19,7 +19,7 @@ export interface KeySample {
 
 export interface Obstacles {
   /** The number of keys checked so far, out of `total`. */
-  looked: number;
+  scanned: number;
   total: number;
   found: Partial<Record<ObstacleKind, KeySample>>;
   isDone: boolean;

@@ -392,7 +392,7 @@ export interface RevertedKey {
 
 export interface RevertCheck extends UndoCheck {
   /** The number of keys checked so far, out of `total`. */
-  looked: number;
+  scanned: number;
   total: number;
   isDone: boolean;
   /** Keys that already have their previous value. */

@@ -141,7 +141,7 @@ export interface BulkSample {
 
 export interface BulkCheck extends RoleVerdict {
   /** The number of keys checked so far, out of `total`. */
-  looked: number;
+  scanned: number;
   total: number;
   /** The revision to pass to `keys.bulkRun`. */
   revision: number;

@@ -84,7 +84,7 @@ export interface KeyOperation {
   undoes: string | null;
   startedAtMs: number;
   /** The number of keys processed so far, out of `total`. */
-  looked: number;
+  scanned: number;
   total: number;
   progress: BulkProgress;
   /** 2 for a move and its undo, which change both the source and the target. */

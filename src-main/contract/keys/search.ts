@@ -130,7 +130,7 @@ export interface SearchProgress {
   /** The results since the previous item, in key order. */
   hits: SearchHit[];
   /** The number of keys searched so far. */
-  looked: number;
+  scanned: number;
   /** The number of keys below the prefix. */
   total: number;
   revision: number;

@@ -199,7 +199,7 @@ export interface ImportCheck extends RoleVerdict {
   file: ImportedFile | null;
   /** The fraction of the file that has been read, from 0 to 1. */
   read: number;
-  looked: number;
+  scanned: number;
   total: number;
   revision: number;
   adds: number;

@@ -267,5 +267,5 @@ export interface OrphanCheck {
   orphans: number;
   isDone: boolean;
   /** The progress of a scan of all keys, which is used when it is faster than querying each lease. */
-  keys?: { looked: number; total: number };
+  keys?: { scanned: number; total: number };
 }

@@ -19,5 +19,5 @@ it('reports a key of an etcd cluster that is too large to copy', async () => {
   for await (const item of findObstacles(etcdSource(etcd), scope, signal)) last = item;
 
   const found = { oversized: { count: 1, sample: [large] } };
-  expect(last).toEqual({ looked: 2, total: 2, found, isDone: true });
+  expect(last).toEqual({ scanned: 2, total: 2, found, isDone: true });
 });

@@ -67,7 +67,7 @@ export async function* findObstacles(
   for (const name of hidden) add('unreadable', Buffer.from(name, 'latin1'));
   const total = keys.length;
   for (let checked = 0; checked < total; checked += READ_KEYS) {
-    yield { looked: checked, total, found: { ...found }, isDone: false };
+    yield { scanned: checked, total, found: { ...found }, isDone: false };
     const some = keys.slice(checked, checked + READ_KEYS);
     for (const [i, entry] of (await store.read(some, { signal, withAcl: true })).entries()) {
       const key = some[i] as Buffer;
@@ -75,7 +75,7 @@ export async function* findObstacles(
       if (typeof entry !== 'string') for (const kind of obstaclesOf(key, entry)) add(kind, key);
     }
   }
-  yield { looked: total, total, found, isDone: true };
+  yield { scanned: total, total, found, isDone: true };
 }
 
 /** Returns the keys of a scope in order, and the names of the subtrees that cannot be listed. */

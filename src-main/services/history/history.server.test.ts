@@ -221,7 +221,7 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
       action: { kind: 'delete' },
       revision: before,
     });
-    expect(await preview(before + 1)).toMatchObject({ looked: 128, total: 128, isDone: true });
+    expect(await preview(before + 1)).toMatchObject({ scanned: 128, total: 128, isDone: true });
     await etcd.compact(revision);
     expect(
       await client.call('history.operation', { clusterId, id, filter: below('') }),

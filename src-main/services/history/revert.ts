@@ -68,7 +68,7 @@ export async function* checkRevert(
   const keys: PlannedKey[] = [];
   const total = new Set(plan.changes.map(({ key }) => nameOf(key))).size;
   const netSince = netSinceByKey(input, plan);
-  const totals = () => ({ ...counts, sample: [...sample], checkedAt, looked: keys.length, total });
+  const totals = () => ({ ...counts, sample: [...sample], checkedAt, scanned: keys.length, total });
   const verdictOf = ({ key, verdict }: KeyRevert): RevertVerdict =>
     (verdict === 'restore' || verdict === 'delete') && !role.keys.canWrite(key)
       ? 'unwritable'

@@ -75,13 +75,13 @@ export async function* leasedKeys(
   etcd: EtcdConnection,
   prefix: Uint8Array,
   signal: AbortSignal,
-): AsyncGenerator<{ rows: KeyValue[]; looked: number; total: number }, undefined> {
+): AsyncGenerator<{ rows: KeyValue[]; scanned: number; total: number }, undefined> {
   const scan = { prefix, keysOnly: true, withLeases: true, revision: 0, mayMix: true };
-  let looked = 0;
+  let scanned = 0;
   for await (const { rows, remaining } of scanPages(etcd, scan, signal)) {
-    const total = looked + remaining;
-    looked += rows.length;
-    yield { rows: rows.filter(({ lease }) => lease !== 0n), looked, total };
+    const total = scanned + remaining;
+    scanned += rows.length;
+    yield { rows: rows.filter(({ lease }) => lease !== 0n), scanned, total };
   }
 }
 

@@ -192,12 +192,12 @@ export class LeaseSearcher {
     signal: AbortSignal,
   ): Promise<Map<bigint, LeaseMatch>> {
     const found = new Map<bigint, LeaseMatch>();
-    for await (const { rows, looked } of leasedKeys(this.#etcd, prefix, signal)) {
+    for await (const { rows, scanned } of leasedKeys(this.#etcd, prefix, signal)) {
       for (const { key, lease } of rows) {
         const one = match(lease, [searchedKey(new Uint8Array(key))]);
         if (one !== null && !found.has(lease)) found.set(lease, one);
       }
-      if (looked >= MAX_PREFIX_KEYS) break;
+      if (scanned >= MAX_PREFIX_KEYS) break;
     }
     return found;
   }

@@ -50,7 +50,7 @@ const DETAIL: KeyDetail = {
   lease: null,
   revision: 9,
 };
-const CHECKED = { looked: 1, total: 1, revision: 9, sample: [], isDone: true };
+const CHECKED = { scanned: 1, total: 1, revision: 9, sample: [], isDone: true };
 
 function preview(fake: FakeClient, name: StreamName, check: object): void {
   fake.lastStream(name).push({ ...CHECKED, ...check });

@@ -1,6 +1,6 @@
 import { type ChangeCheck, ChangeRun, type Handlers } from './change-run.svelte.ts';
 
-const FINISHED: ChangeCheck = { looked: 0, total: 0, revision: 0, isDone: true };
+const FINISHED: ChangeCheck = { scanned: 0, total: 0, revision: 0, isDone: true };
 
 /** A change whose preview is a single call instead of a stream. */
 export abstract class CallCheckedRun<Preview extends object> extends ChangeRun<

@@ -22,7 +22,7 @@ export type ChangePhase =
 
 /** The fields common to all previews. */
 export interface ChangeCheck extends RoleVerdict {
-  looked: number;
+  scanned: number;
   total: number;
   revision: number;
   isDone: boolean;
@@ -128,7 +128,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   get share(): number {
     const { check, progress, writes } = this;
     if (check === null) return 0;
-    if (this.phase === 'checking') return check.total === 0 ? 0 : check.looked / check.total;
+    if (this.phase === 'checking') return check.total === 0 ? 0 : check.scanned / check.total;
     return progress === null || writes === 0 ? 0 : (progress.changed + progress.conflicts) / writes;
   }
 

@@ -80,13 +80,13 @@ export class OperationsModel {
   }
 
   /** Returns the progress of an operation in keys. */
-  progressOf({ looked, total, undoes, writesPerKey }: KeyOperation): {
-    looked: number;
+  progressOf({ scanned, total, undoes, writesPerKey }: KeyOperation): {
+    scanned: number;
     total: number;
   } {
     // An undo counts writes instead of keys.
     const each = undoes === null ? 1 : writesPerKey;
-    return { looked: looked / each, total: total / each };
+    return { scanned: scanned / each, total: total / each };
   }
 
   resume(id: string): void {

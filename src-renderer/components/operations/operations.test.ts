@@ -37,7 +37,7 @@ function operation(
     targetCount: 1,
     undoes: null,
     startedAtMs: 0,
-    looked: 5_000,
+    scanned: 5_000,
     total: 5_000,
     progress: { ...PROGRESS, id, ended },
     writesPerKey: 1,
@@ -88,10 +88,15 @@ describe('bulk operations', () => {
   it('count a moved key once, although it takes two writes', () => {
     const [from, to] = [utf8Encode('/m/'), utf8Encode('/n/')];
     const move = operation('b1', 'done', { action: { kind: 'move', from, to, replace: false } });
-    const undo = { ...undoing('b2', 'b1'), looked: 4_000, total: 10_000, writesPerKey: 2 as const };
+    const undo = {
+      ...undoing('b2', 'b1'),
+      scanned: 4_000,
+      total: 10_000,
+      writesPerKey: 2 as const,
+    };
     const { model } = setup(undo, move);
-    expect(model.progressOf(move)).toEqual({ looked: 5_000, total: 5_000 });
-    expect(model.progressOf(undo)).toEqual({ looked: 2_000, total: 5_000 });
+    expect(model.progressOf(move)).toEqual({ scanned: 5_000, total: 5_000 });
+    expect(model.progressOf(undo)).toEqual({ scanned: 2_000, total: 5_000 });
   });
 
   it('are resumed so that they outlive the UI', () => {

@@ -62,7 +62,7 @@ const found = $derived(
     <Notice tone="danger">{errorText(error)}</Notice>
   {:else if !obstacles?.isDone}
     <p class="sm dim">{w('checking')}</p>
-    <Meter value={obstacles?.total ? obstacles.looked / obstacles.total : 0} label={w('checking')} tone="plain" />
+    <Meter value={obstacles?.total ? obstacles.scanned / obstacles.total : 0} label={w('checking')} tone="plain" />
   {:else}
     <p class="med">{w(found.length === 0 ? 'noObstacles' : 'obstacles')}</p>
     {#each found as { kind, count, sample } (kind)}

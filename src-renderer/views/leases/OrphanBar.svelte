@@ -22,13 +22,13 @@ const progress = $derived(search.latest);
 const share = $derived.by(() => {
   if (progress === null) return 0;
   const [done, all] = progress.keys
-    ? [progress.keys.looked, progress.keys.total]
+    ? [progress.keys.scanned, progress.keys.total]
     : [progress.checked, progress.total];
   return all === 0 ? 0 : done / all;
 });
 const statusText = $derived.by(() => {
   if (search.isRunning && progress?.keys) {
-    return w('orphanLooking', { count: progress.keys.looked, total: progress.keys.total });
+    return w('orphanLooking', { count: progress.keys.scanned, total: progress.keys.total });
   }
   if (search.isRunning) {
     return w('orphanRunning', { count: progress?.checked ?? 0, total: progress?.total ?? unknown });

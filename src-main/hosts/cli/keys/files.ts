@@ -212,7 +212,7 @@ async function checked(
   await client.follow('keys.importCheck', { clusterId, ...input, ...options }, (item) => {
     check = item;
     if (item.file === null) status.show('Reading the file', item.read, 1);
-    else status.show(`Comparing ${countKeys(item.total)}`, item.looked, item.total);
+    else status.show(`Comparing ${countKeys(item.total)}`, item.scanned, item.total);
     return false;
   });
   status.clear();

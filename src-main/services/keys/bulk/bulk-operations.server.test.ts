@@ -86,7 +86,7 @@ describe('bulk operations', () => {
     await put('e', 'stays');
     const before = await contents();
     const checked = await check(below('d/'), { kind: 'delete' });
-    expect(checked).toMatchObject({ total: 300, looked: 300, changes: 300, isDone: true });
+    expect(checked).toMatchObject({ total: 300, scanned: 300, changes: 300, isDone: true });
     expect(checked.sample).toHaveLength(8);
     // One key is changed and one is created after the check. Both are skipped.
     await put('d/7', 'changed');
@@ -111,7 +111,7 @@ describe('bulk operations', () => {
       keys: ['a/1', 'd'].map((key) => Buffer.from(key)),
     };
     const checked = await check(scope, { kind: 'delete' });
-    expect(checked).toMatchObject({ total: 4, looked: 4, changes: 4, isDone: true });
+    expect(checked).toMatchObject({ total: 4, scanned: 4, changes: 4, isDone: true });
     const done = await run(scope, { kind: 'delete' }, checked.revision);
     expect(done).toMatchObject({ changed: 4, conflicts: 0 });
     expect(await contents()).toEqual({ e: 'e' });
@@ -203,7 +203,7 @@ describe('bulk operations', () => {
     const onto: BulkAction = { kind: 'lease', lease: leaseToHex(ID) };
     const keys = named('l/a', 'l/b', 'l/none');
     const checked = await check(keys, onto);
-    expect(checked).toMatchObject({ looked: 2, changes: 2, same: 0 });
+    expect(checked).toMatchObject({ scanned: 2, changes: 2, same: 0 });
     const done = await run(keys, onto, checked.revision);
     const leases = async () =>
       (await etcd.range({ key: Buffer.from('l/'), rangeEnd: Buffer.from('l0') })).kvs.map(

@@ -137,7 +137,7 @@ export async function* checkBulk(
 ): AsyncGenerator<BulkCheck, undefined> {
   const sample: BulkCheck['sample'] = [];
   const limit = new SampleLimit(sampleSize, listsAll);
-  const check = { looked: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
+  const check = { scanned: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
   let permanent = 0;
   let detached = 0;
   let outdated = 0;
@@ -146,9 +146,9 @@ export async function* checkBulk(
   // Only a copy compares values.
   const options = { revision: 0, keysOnly: action.kind !== 'copy', access: role.keys };
   for await (const page of planKeys(etcd, scope, action, options, signal)) {
-    const total = check.looked + page.remaining;
+    const total = check.scanned + page.remaining;
     for (const { row, target, present, verdict } of page.keys) {
-      check.looked += 1;
+      check.scanned += 1;
       unseen.delete(nameOf(row.key));
       if (target !== null && 'to' in action && lacksSeparator(action, target)) unjoined ??= target;
       if (verdict === 'change' && target !== null) role.noteWrite(target);

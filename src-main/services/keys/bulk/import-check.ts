@@ -16,7 +16,7 @@ const PROGRESS_EVERY_MS = 100;
 const NOTHING_READ: ImportCheck = {
   file: null,
   read: 0,
-  looked: 0,
+  scanned: 0,
   total: 0,
   revision: 0,
   adds: 0,

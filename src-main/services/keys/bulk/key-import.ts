@@ -81,7 +81,7 @@ export async function* checkImport(
   let revision = 0;
   const excepted = new Set(choice.except?.map(nameOf));
   const counts = {
-    looked: 0,
+    scanned: 0,
     adds: 0,
     changes: 0,
     conflicts: 0,
@@ -130,7 +130,7 @@ export async function* checkImport(
   for await (const { at, all } of pages) {
     for (const [i, found] of all.entries()) {
       const { key } = found.entry;
-      counts.looked += 1;
+      counts.scanned += 1;
       if (lacksSeparator(join, key)) unjoined ??= new Uint8Array(key);
       if (!role.keys.canRead(key)) {
         counts.unreadable += 1;

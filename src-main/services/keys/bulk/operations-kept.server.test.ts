@@ -90,7 +90,11 @@ describe('a bulk operation interrupted by a restart', () => {
       ]);
       const after = { delete: [], move: moved, copy: [...Object.entries(before), ...moved] };
       expect(await contents()).toEqual(Object.fromEntries(after[action.kind as 'delete']));
-      expect((await list())[0]).toMatchObject({ canResume: false, looked: KEYS, isRunning: false });
+      expect((await list())[0]).toMatchObject({
+        canResume: false,
+        scanned: KEYS,
+        isRunning: false,
+      });
       await expect(resume(found.id)).rejects.toMatchObject({ code: 'FailedPrecondition' });
       expect(await undo(found.id)).toMatchObject({ ended: 'done', changed, left: 0 });
       expect(await contents()).toEqual(before);

@@ -65,8 +65,8 @@ describe('key search', () => {
     expect(names).toHaveLength(100);
     expect(names).toEqual([...names].sort());
     expect(reports.length).toBeGreaterThan(1);
-    expect(reports[0]).toMatchObject({ looked: 500, total: 6_000, isDone: false });
-    expect(last).toMatchObject({ looked: 6_000, total: 6_000, isDone: true, isCapped: false });
+    expect(reports[0]).toMatchObject({ scanned: 500, total: 6_000, isDone: false });
+    expect(last).toMatchObject({ scanned: 6_000, total: 6_000, isDone: true, isCapped: false });
   });
 
   it('finds a URL-encoded key by its decoded text only with decodesKeys', async () => {
@@ -102,7 +102,7 @@ describe('key search', () => {
         inValue: { before: 'the ', match: 'needle', after: ' of 77' },
       },
     ]);
-    expect(last).toMatchObject({ looked: 6_001, isDone: true });
+    expect(last).toMatchObject({ scanned: 6_001, isDone: true });
   });
 
   it('stops at the hit limit, and reports that the result is capped', async () => {
@@ -199,7 +199,7 @@ describe('key search', () => {
       }),
     );
     expect(names).toEqual(['/other/alpha', '/s/alpha/00000', '/s/alpha/00006', '/s/alpha/00009']);
-    expect(last).toMatchObject({ looked: 5, total: 5, isDone: true });
+    expect(last).toMatchObject({ scanned: 5, total: 5, isDone: true });
   });
 
   it('sorts the entire range, and returns only its first keys', async () => {
@@ -214,7 +214,7 @@ describe('key search', () => {
         (a, b) => (sizeOf(a) - sizeOf(b)) * (isDescending ? -1 : 1),
       );
       expect(names).toEqual(expected.slice(0, MAX_SEARCH_HITS).map(name));
-      expect(last).toMatchObject({ looked: count, isCapped: true, isDone: true });
+      expect(last).toMatchObject({ scanned: count, isCapped: true, isDone: true });
     }
     await puts(1, () => [name(57), 'again']);
     const order = { by: 'modRevision', isDescending: true } as const;

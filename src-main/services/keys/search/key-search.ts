@@ -119,7 +119,7 @@ async function* matchedPages(
       const total = scanned + page.remaining;
       scanned += rows.length;
       const matches = await matcher.match(rows);
-      const matched: MatchedPage = { matches, looked: scanned, total, revision, isMixed, isLast };
+      const matched: MatchedPage = { matches, scanned, total, revision, isMixed, isLast };
       if (matcher.unsearched !== null) matched.unsearched = { ...matcher.unsearched };
       yield matched;
     }

@@ -26,7 +26,7 @@ const { model, operation, refusal }: Props = $props();
 const w = useMessages(keysOperationsMessages);
 
 const { id, action, targets, targetCount, progress, isRunning, state } = $derived(operation);
-const { looked, total } = $derived(model.progressOf(operation));
+const { scanned, total } = $derived(model.progressOf(operation));
 const verb = $derived(outcomeVerb(operation));
 const retention = $derived.by(() => {
   if (state === 'unreadable') return w('unreadableKept');
@@ -59,10 +59,10 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
   </Notice>
 {/if}
 <div class="body">
-  {#if isRunning || looked < total}
+  {#if isRunning || scanned < total}
     <div class="progress">
-      <Meter value={looked / total} label={w('progress')} tone="plain" />
-      <span class="sm dim" data-testid="operation-looked">{w('looked', { looked, total })}</span>
+      <Meter value={scanned / total} label={w('progress')} tone="plain" />
+      <span class="sm dim" data-testid="operation-scanned">{w('scanned', { scanned, total })}</span>
     </div>
   {/if}
   {#if state === 'interrupted'}

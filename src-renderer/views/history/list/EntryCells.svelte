@@ -75,7 +75,7 @@ const deletion = $derived.by(() => {
     <span class="med" class:t-warn={state === 'interrupted' || state === 'unreadable'}>{operationText(state)}</span>
   {/if}
   {#if operation?.isRunning}
-    <span class="faint ell">{operationText('looked', operations.progressOf(operation))}</span>
+    <span class="faint ell">{operationText('scanned', operations.progressOf(operation))}</span>
   {:else if count > 1 || hasUncertainKeys(operation)}
     <span class="faint ell"><ChangeCounts {row} /></span>
   {:else if entry?.summary}

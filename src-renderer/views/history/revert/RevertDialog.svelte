@@ -76,7 +76,9 @@ const runLabel = $derived.by(() => {
 const progressText = $derived.by(() => {
   // An undo checks for later deletions before its first transaction.
   if (run.isWriting) return w(run.progress?.transactions ? 'writing' : 'reading');
-  return check === null ? w('reading') : w('checked', { looked: check.looked, total: check.total });
+  return check === null
+    ? w('reading')
+    : w('checked', { scanned: check.scanned, total: check.total });
 });
 const commandTarget = $derived({
   cluster,

@@ -12,7 +12,7 @@ function previewUpTo(checked: number) {
     verb: 'revert',
   });
   const counts = { restores: checked, deletes: 0, skipped: 0, same: 0, leased: 0, uncertain: 0 };
-  const progress = { looked: checked, total: 400, isDone: checked === 400 };
+  const progress = { scanned: checked, total: 400, isDone: checked === 400 };
   const check: RevertCheck = { ...counts, ...progress, sample: [], checkedAt: 3, digest: '' };
   run.startCheck();
   const preview = fake.lastStream('history.revertCheck');

@@ -67,7 +67,7 @@ const progressText = $derived(
   phase === 'running'
     ? w('running', { n: formatInteger((model.progress?.changed ?? 0) / model.writesPerKey) })
     : w('checking', {
-        looked: formatInteger(check?.looked ?? 0),
+        scanned: formatInteger(check?.scanned ?? 0),
         total: formatInteger(check?.total ?? 0),
       }),
 );

@@ -7,7 +7,7 @@ import { type BulkKind, BulkModel } from './bulk-model.svelte.ts';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const CHECK: BulkCheck = {
-  looked: 10,
+  scanned: 10,
   total: 10,
   revision: 7,
   changes: 10,
@@ -61,7 +61,7 @@ describe('a bulk operation', () => {
     model.run();
     expect(asked()).toEqual([]);
     model.startCheck();
-    fake.lastStream('keys.bulkCheck').push({ ...CHECK, looked: 5, isDone: false });
+    fake.lastStream('keys.bulkCheck').push({ ...CHECK, scanned: 5, isDone: false });
     expect([model.phase, model.share]).toEqual(['checking', 0.5]);
     checked(fake);
     expect(model.phase).toBe('checked');

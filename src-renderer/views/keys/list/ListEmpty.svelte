@@ -130,7 +130,7 @@ function searchFor(regex: string): void {
     title={scan.progress?.unsearched || scan.progress?.isPartial
       ? searchMessages('noneInPart')
       : searchMessages(emptyFolder === null ? 'none' : 'noneUnder', { prefix: emptyFolder ?? '' })}
-    text={searchMessages(results.query.inValues ? inValues : 'noneText', { n: scan.progress?.looked ?? 0 })}
+    text={searchMessages(results.query.inValues ? inValues : 'noneText', { n: scan.progress?.scanned ?? 0 })}
     testid="keys-none"
   >
     <div class="acts">

@@ -40,7 +40,7 @@ function mounted(keys: string[], search: string) {
     const scan = await until(() => fake.streams.find(({ name }) => name === 'keys.search'));
     const hits = found.map((key) => ({ row: rowOf(key), inKey: null, inValue: null }));
     const progress = {
-      looked: 4_064,
+      scanned: 4_064,
       total: 4_064,
       revision: 5,
       isMixed: false,

@@ -13,7 +13,7 @@ const { results, plan }: { results: KeyResults; plan: ScanPlan } = $props();
 const w = useMessages(keysSearchMessages);
 
 const { state: stage, progress, hits, error } = $derived(results.scan);
-const counts = $derived({ looked: progress?.looked ?? 0, total: progress?.total ?? 0 });
+const counts = $derived({ scanned: progress?.scanned ?? 0, total: progress?.total ?? 0 });
 const isSort = $derived(plan.order !== null);
 const gaps = $derived([
   ...(['encrypted', 'undecoded', 'masked'] as const).flatMap((gap) => {
@@ -58,7 +58,7 @@ const startLabel = $derived.by(() => {
       data-state={stage}>{summary}</span
     >
     {#if stage === 'running' && progress !== null}
-      <span class="meter"><Meter value={counts.looked / counts.total} label={w('begun')} tone="plain" /></span>
+      <span class="meter"><Meter value={counts.scanned / counts.total} label={w('begun')} tone="plain" /></span>
       <span class="ell faint">{w('running', counts)}</span>
     {/if}
     {#if stage !== 'done'}

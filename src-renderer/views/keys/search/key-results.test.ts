@@ -21,7 +21,7 @@ const row = (key: string): KeyRow => ({
 });
 const report = (keys: string[], isCapped = false): SearchProgress => ({
   hits: keys.map((key) => ({ row: row(key), inKey: null, inValue: null })),
-  looked: 3,
+  scanned: 3,
   total: 3,
   revision: 5,
   isMixed: false,

@@ -33,9 +33,9 @@ const en = {
   begun: 'Searching…',
   sorting: 'Sorting…',
   searchTree: 'Search all keys for this text',
-  running: '{looked} of {total} keys',
+  running: '{scanned} of {total} keys',
   cancel: 'Cancel',
-  cancelled: 'Cancelled after {looked} of {total} keys.',
+  cancelled: 'Cancelled after {scanned} of {total} keys.',
   cancelledEarly: 'Cancelled.',
   capped: 'Showing the first {n} matches. Narrow the search to see the rest.',
   cappedSort: 'Showing the first {n} in this order, after reading all {total} keys.',
@@ -70,7 +70,7 @@ const en = {
   failed: 'The search failed',
   badPattern: 'Invalid regular expression',
   tooSlow: 'The pattern timed out',
-  interrupted: 'The search was interrupted after {looked} of {total} keys.',
+  interrupted: 'The search was interrupted after {scanned} of {total} keys.',
   again: 'Search again',
 };
 
@@ -97,9 +97,9 @@ const zh: Translation<typeof en> = {
   begun: '正在搜索…',
   sorting: '正在排序…',
   searchTree: '在全部键中搜索此文本',
-  running: '已扫描 {looked} / {total} 个键',
+  running: '已扫描 {scanned} / {total} 个键',
   cancel: '取消',
-  cancelled: '已取消，扫描了 {looked} / {total} 个键。',
+  cancelled: '已取消，扫描了 {scanned} / {total} 个键。',
   cancelledEarly: '已取消。',
   capped: '显示前 {n} 个，还有更多：请缩小范围。',
   cappedSort: '已读取全部 {total} 个键，按此顺序显示前 {n} 个。',
@@ -118,7 +118,7 @@ const zh: Translation<typeof en> = {
   failed: '搜索失败',
   badPattern: '无效的正则表达式',
   tooSlow: '模式匹配超时',
-  interrupted: '搜索中断，已扫描 {looked} / {total} 个键。',
+  interrupted: '搜索中断，已扫描 {scanned} / {total} 个键。',
   again: '重新搜索',
 };
 

@@ -26,8 +26,8 @@ const { phase, check } = $derived(run);
 const progressText = $derived.by(() => {
   if (phase === 'running') return w('running', { n: formatInteger(run.progress?.changed ?? 0) });
   if (run.isReading) return w('reading', { file: run.fileName });
-  const looked = formatInteger(check?.looked ?? 0);
-  return w('checking', { looked, total: formatInteger(check?.total ?? 0) });
+  const scanned = formatInteger(check?.scanned ?? 0);
+  return w('checking', { scanned, total: formatInteger(check?.total ?? 0) });
 });
 
 function take(files: FileList | null | undefined): void {

@@ -16,7 +16,7 @@ const FILE: ImportedFile = {
   warnings: [],
   leased: 0,
 };
-const COUNTS = { looked: 0, total: 0, adds: 0, changes: 0, conflicts: 0, same: 0, kept: 0 };
+const COUNTS = { scanned: 0, total: 0, adds: 0, changes: 0, conflicts: 0, same: 0, kept: 0 };
 const CHECK = {
   ...COUNTS,
   read: 1,

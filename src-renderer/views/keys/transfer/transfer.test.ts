@@ -66,7 +66,7 @@ const CHECK: ImportCheck = {
     leased: 0,
   },
   read: 1,
-  looked: 3,
+  scanned: 3,
   total: 3,
   revision: 7,
   adds: 2,

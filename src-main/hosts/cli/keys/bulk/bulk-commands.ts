@@ -148,7 +148,7 @@ async function checked(
   const input = { clusterId, ...wanted, acceptsDenial: true };
   await client.follow('keys.bulkCheck', input, (item) => {
     check = item;
-    status.show(`Checking ${countKeys(item.total)}`, item.looked, item.total);
+    status.show(`Checking ${countKeys(item.total)}`, item.scanned, item.total);
     return false;
   });
   status.clear();

@@ -41,7 +41,7 @@ interface Copy {
 }
 
 interface Staged {
-  looked: number;
+  scanned: number;
   onLease: number;
   /** The leases of the staged keys. */
   leases: Set<string>;
@@ -132,12 +132,12 @@ async function stage(
   flags: CopyAcrossFlags,
   output: Output,
 ): Promise<Staged> {
-  const staged: Staged = { looked: 0, onLease: 0, leases: new Set(), missing: 0 };
+  const staged: Staged = { scanned: 0, onLease: 0, leases: new Set(), missing: 0 };
   const unseen = namedKeys(copy.scope);
   const status = new StatusLine(output);
   for await (const { rows, remaining } of readRows(source, copy.scope, flags.rev ?? 0)) {
-    status.show('Reading', staged.looked, staged.looked + remaining);
-    staged.looked += rows.length;
+    status.show('Reading', staged.scanned, staged.scanned + remaining);
+    staged.scanned += rows.length;
     for (const { key } of rows) unseen.delete(nameOf(key));
     staged.onLease += rows.filter((row) => row.isLeased).length;
     const copied = rows.filter((row) => !(row.isLeased && flags.skipLeased));
@@ -177,7 +177,7 @@ async function compare(
   const input = { clusterId, id, ...rules, listsForbidden: true };
   await client.follow('keys.importCheck', input, (item) => {
     last = item;
-    status.show(`Comparing ${countKeys(item.total)}`, item.looked, item.total);
+    status.show(`Comparing ${countKeys(item.total)}`, item.scanned, item.total);
     return false;
   });
   status.clear();
@@ -226,7 +226,7 @@ async function write(
 
 function asBulkCheck(
   check: ImportCheck,
-  { looked, onLease, missing, unjoined }: Staged,
+  { scanned, onLease, missing, unjoined }: Staged,
   { from, to }: Copy,
   listsAll: boolean,
 ): BulkCheck {
@@ -240,10 +240,10 @@ function asBulkCheck(
       exists: what !== 'add',
     }));
   const changes = adds + replaces + (check.unreadable ?? 0);
-  const counts = { looked, changes, replaces, occupied, same, onLease };
+  const counts = { scanned, changes, replaces, occupied, same, onLease };
   return {
     ...counts,
-    total: looked,
+    total: scanned,
     revision,
     detached: check.detached || undefined,
     missing: missing || undefined,

@@ -38,7 +38,7 @@ export async function reportObstacles(
   let found: Obstacles['found'] = {};
   await client.follow('diff.obstacles', { clusterId, scope }, (item) => {
     ({ found } = item);
-    status.show('Checking', item.looked, item.total);
+    status.show('Checking', item.scanned, item.total);
     return false;
   });
   status.clear();

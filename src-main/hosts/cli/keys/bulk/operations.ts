@@ -312,12 +312,12 @@ function stateOf({ state, error, progress }: KeyOperation): string {
 }
 
 function operationLine(one: KeyOperation): string {
-  const { id, kind, undoes, startedAtMs, looked, total, isRunning, canResume, error } = one;
+  const { id, kind, undoes, startedAtMs, scanned, total, isRunning, canResume, error } = one;
   const { conflicts, canUndo, mayRestoreDeleted } = one.progress;
   const { changed, uncertain, unverified, ...undoCounts } = countsOf(one);
   const startedAt = new Date(startedAtMs).toISOString();
   const targets = one.targets.map(({ key, isPrefix }) => ({ ...asText('key', key), isPrefix }));
-  const figures = { looked, total, changed, conflicts, uncertain, unverified, ...undoCounts };
+  const figures = { scanned, total, changed, conflicts, uncertain, unverified, ...undoCounts };
   const state = {
     state: one.state,
     isRunning,

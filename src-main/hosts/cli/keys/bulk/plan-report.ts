@@ -58,7 +58,7 @@ export function moreKeys(total: number, listed: number): string {
 /** Prints a dry run and returns null, or returns what to run. Throws if the plan must not run. */
 export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): OperationPlan | null {
   const { kind, scope, check, details } = plan;
-  if (scope.kind === 'keys' && check.looked === 0) throw noSuchKey(scope.keys, flags);
+  if (scope.kind === 'keys' && check.scanned === 0) throw noSuchKey(scope.keys, flags);
   if (flags.isCreateOnly && check.replaces > 0) {
     const message = `an empty --from selects all keys, which would overwrite ${countKeys(check.replaces)}`;
     throw new UsageError(message, 'add --all if that is what you want');

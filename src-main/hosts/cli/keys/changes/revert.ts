@@ -192,7 +192,7 @@ async function checked(
   try {
     await client.follow('history.revertCheck', { ...input, acceptsDenial: true }, (item) => {
       check = item;
-      status.show(`Checking ${countKeys(item.total)}`, item.looked, item.total);
+      status.show(`Checking ${countKeys(item.total)}`, item.scanned, item.total);
       return false;
     });
   } finally {

@@ -1,5 +1,4 @@
 // @module-tag integration
-// @module-tag integration
 import { readFileSync } from 'node:fs';
 import { createServer as createHttpServer, type RequestListener } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';

@@ -1,1 +1,0 @@
-export * from './etcd-versions.ts';

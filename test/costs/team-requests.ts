@@ -2,6 +2,7 @@
 import { prefixEnd } from '#base/bytes.ts';
 import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
 import type { StreamInput, StreamItem, StreamName } from '#contract/streams.ts';
+import type { RoleVerdict } from '#contract/users/users.ts';
 import { bytes } from '#services/testing/client.ts';
 import { call, type Read, readStream, type Scene, stream } from './reads.ts';
 import { APP_LEASE } from './store.ts';
@@ -86,12 +87,18 @@ export async function revisionOf({ store }: Pick<Scene, 'store'>): Promise<numbe
   return (await store.etcd.range({ key: Buffer.of(0) })).header?.revision ?? 0;
 }
 
+/** Throws the error that the run would have, as the preview reports it. */
+async function permitted(preview: Promise<RoleVerdict>): Promise<void> {
+  const { denial } = await preview;
+  if (denial !== undefined) throw denial.error;
+}
+
 const own: BulkScope = { kind: 'prefix', prefix: OWN };
 const mixed: BulkScope = { kind: 'several', ranges: [{ prefix: OWN }], keys: [bytes(SHARED_KEY)] };
 
 function bulk(scope: BulkScope, action: BulkAction): Change['plan'] {
   return async (scene) => ({
-    preview: () => last(scene, 'keys.bulkCheck', { scope, action }),
+    preview: () => permitted(last(scene, 'keys.bulkCheck', { scope, action })),
     run: async () =>
       last(scene, 'keys.bulkRun', { scope, action, revision: await revisionOf(scene) }),
   });
@@ -112,7 +119,7 @@ function importWith(key: string, value: string, except: string[] = []): Change['
     await client.call('keys.importChunk', { clusterId, id, bytes: bytes(file) });
     const input = { id, overwrite: true, ...(except.length > 0 && { except: except.map(bytes) }) };
     return {
-      preview: () => last(scene, 'keys.importCheck', input),
+      preview: () => permitted(last(scene, 'keys.importCheck', input)),
       run: async () =>
         last(scene, 'keys.importRun', { ...input, revision: await revisionOf(scene) }),
     };
@@ -145,7 +152,8 @@ function undo(scope: BulkScope, undos: number): Change['plan'] {
     for (let i = 0; i < undos; i++) ({ id } = await last(scene, 'keys.bulkUndo', { id }));
     await setTeamRole(scene.store);
     return {
-      preview: () => scene.client.call('keys.undoCheck', { clusterId: scene.clusterId, id }),
+      preview: () =>
+        permitted(scene.client.call('keys.undoCheck', { clusterId: scene.clusterId, id })),
       run: () => last(scene, 'keys.bulkUndo', { id }),
     };
   };
@@ -165,7 +173,7 @@ function revert(prefix: string): Change['plan'] {
     const { checkedAt, digest } = await last(scene, 'history.revertCheck', input);
     await setTeamRole(scene.store);
     return {
-      preview: () => last(scene, 'history.revertCheck', input),
+      preview: () => permitted(last(scene, 'history.revertCheck', input)),
       run: () => last(scene, 'history.revert', { ...input, checkedAt, digest }),
     };
   };

@@ -5,7 +5,6 @@ import type { DiffSummary } from '../diff/diff.ts';
 import { decodesKeys, inCluster, keyBytes, nonEmptyKey, revision, searchWords } from '../fields.ts';
 import { type BulkProgress, bulkId, stays, type UndoCheck } from '../keys/bulk.ts';
 import type { HistoryBounds } from '../keys/past.ts';
-import { acceptsDenial } from '../users/users.ts';
 import { ifExpensive } from './replay.ts';
 
 const MAX_TIMES = 1_000;
@@ -261,7 +260,7 @@ export const HISTORY_STREAMS = {
    * if each of its revisions were, newest first. Throws Compacted.
    */
   'history.revertCheck': {
-    input: inCluster({ ...reverted, acceptsDenial }),
+    input: inCluster(reverted),
     output: gives<RevertCheck>(),
     effect: 'read',
     cost: 'result',

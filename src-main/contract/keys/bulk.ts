@@ -3,7 +3,7 @@ import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
 import { ifExpensive } from '../history/replay.ts';
 import { MAX_TTL_SECONDS } from '../leases/lease-time.ts';
-import { acceptsDenial, type RoleVerdict } from '../users/users.ts';
+import type { RoleVerdict } from '../users/users.ts';
 import { MAX_BULK_KEYS, MAX_BULK_RANGES } from './bulk-limits.ts';
 
 export { MAX_BULK_SAMPLE } from './bulk-limits.ts';
@@ -77,7 +77,7 @@ export const KEY_BULK_CALLS = {
   },
   /** Previews the undo of an operation without changing anything. */
   'keys.undoCheck': {
-    input: inCluster({ id: bulkId, ifExpensive, acceptsDenial, listsAll }),
+    input: inCluster({ id: bulkId, ifExpensive, listsAll }),
     output: gives<UndoCheck>(),
     effect: 'read',
     cost: 'result',
@@ -95,7 +95,6 @@ export const KEY_BULK_STREAMS = {
       listsAll,
       /** The revision at which a search found the keys. The preview and its run skip those that were written later. */
       matchedAt: revision.optional(),
-      acceptsDenial,
     }),
     output: gives<BulkCheck>(),
     effect: 'read',

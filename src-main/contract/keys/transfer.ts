@@ -91,8 +91,6 @@ export const KEY_TRANSFER_STREAMS = {
       skipLeased: z.boolean().optional(),
       /** As for the run. It affects only the check against the user's role, and no count. */
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).optional(),
-      /** Like `acceptsDenial` of the other previews. A key that the user may not read counts as new. */
-      listsForbidden: z.boolean().optional(),
       listsAll,
     }),
     output: gives<ImportCheck>(),

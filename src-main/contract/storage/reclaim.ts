@@ -21,7 +21,7 @@ export interface ReclaimPlan extends Pick<StorageView, 'revision' | 'compactRevi
   obstacle: ContractError | null;
   /** A Kubernetes API server compacts the history regularly. */
   isCompactedByKubernetes?: boolean;
-  /** See `acceptsDenial`. */
+  /** See `acceptsDenial` of `storage.reclaimPlan`. */
   denial?: PlanDenial;
 }
 

@@ -168,9 +168,6 @@ export interface PlanDenial {
   isReviewer: boolean;
 }
 
-/** Ends the preview of a forbidden plan with its RoleVerdict, instead of a PermissionDenied error. */
-export const acceptsDenial = z.boolean().optional();
-
 /** Set in the final result of a preview if the user may not change some of its keys. */
 export interface RoleVerdict {
   forbidden?: ForbiddenKeys | undefined;

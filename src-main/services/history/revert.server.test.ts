@@ -25,7 +25,6 @@ async function open() {
     const input = { clusterId, filter: below(''), revision, selection, includesLeased: false };
     const check = await finalItem(client, 'history.revertCheck', { ...input, ...rules });
     const { checkedAt, digest } = check;
-    const { acceptsDenial: _, ...runRules } = rules;
     const page = { clusterId, revision, checkedAt, digest, offset: 0, limit: 40 };
     return {
       check,
@@ -37,7 +36,7 @@ async function open() {
       run: (choices: Pick<StreamInput<'history.revert'>, 'overwrites'> = {}) =>
         finalItem(client, 'history.revert', {
           ...input,
-          ...runRules,
+          ...rules,
           ...choices,
           checkedAt,
           digest,
@@ -212,7 +211,7 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     await scene.connect({ user: { name: 'net', password: 'word' } });
     const filter = { ...below(''), acceptsReadable: true };
     const rules = { filter, includesLeased: true, attachesLeases: true };
-    const denied = await preview(revisions, { ...rules, acceptsDenial: true });
+    const denied = await preview(revisions, rules);
     expect(denied.check).toMatchObject({ restores: 3, unwritable: 1, forbidden: { count: 1 } });
     await expect(denied.run()).rejects.toMatchObject({ code: 'PermissionDenied' });
     const { check, run } = await preview(revisions, { ...rules, skipsUnwritable: true });

@@ -96,7 +96,7 @@ export async function* checkRevert(
     if (sample.length < MAX_BULK_SAMPLE) sample.push({ key, isDeleted });
     if (forced === null) hash.update(encodeRecord(change));
   }
-  const verdict = role.verdict(input.acceptsDenial);
+  const verdict = role.verdict();
   const digest = hash.digest('hex');
   previewed.keep({ ...revert, digest }, plan, keys);
   yield { ...totals(), isDone: true, digest, ...verdict };

@@ -30,7 +30,7 @@ it('refuses a key that the user may write but not read', () => {
 
 it('counts all forbidden keys, but keeps and names only the first', () => {
   const role = check(...Array.from({ length: 201 }, (_, i) => `/b/${i}`));
-  expect(role.verdict(true).forbidden?.keys).toHaveLength(200);
+  expect(role.verdict().forbidden?.keys).toHaveLength(200);
   expect(() => role.finish()).toThrow('201 keys: /b/0, /b/1, /b/2, /b/3, /b/4, …');
 });
 

@@ -39,9 +39,8 @@ export class RoleCheck {
     return new RoleCheck(principal.user?.name, principal.keys);
   }
 
-  /** For the final result of a preview. Empty if no key is forbidden. Without `acceptsDenial`, it throws like `finish`. */
-  verdict(acceptsDenial: boolean | undefined): RoleVerdict {
-    if (!acceptsDenial) this.finish();
+  /** For the final result of a preview. Empty if no key is forbidden. */
+  verdict(): RoleVerdict {
     if (this.#forbidden.count === 0) return {};
     const isReviewer = this.keys.isReadOnly && !this.#hasUnreadable;
     return {

@@ -208,8 +208,7 @@ async function checked(
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
   let check: ImportCheck | undefined;
-  const options = { listsForbidden: true };
-  await client.follow('keys.importCheck', { clusterId, ...input, ...options }, (item) => {
+  await client.follow('keys.importCheck', { clusterId, ...input }, (item) => {
     check = item;
     if (item.file === null) status.show('Reading the file', item.read, 1);
     else status.show(`Comparing ${countKeys(item.total)}`, item.scanned, item.total);

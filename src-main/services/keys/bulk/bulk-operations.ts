@@ -107,7 +107,6 @@ export class BulkOperations implements Disposable {
       keepsLeases,
       isOwnPast,
       except,
-      listsForbidden,
       listsAll,
       ...choice
     }: { id: string } & CheckedRules & ReadingChoice,
@@ -123,7 +122,6 @@ export class BulkOperations implements Disposable {
           keepsLeases,
           isOwnPast,
           except,
-          listsForbidden,
           listsAll,
           prefix: choice.prefix,
         },
@@ -204,15 +202,12 @@ export class BulkOperations implements Disposable {
     });
   }
 
-  /** Previews an undo, and throws what starting it would throw. `acceptsDenial` exempts a missing write permission. */
+  /** Previews an undo, and throws what starting it would throw. A missing write permission is reported instead. */
   async checkUndo(
     id: string,
     signal: AbortSignal,
     policy: ReplayPolicy = {},
-    {
-      acceptsDenial,
-      listsAll,
-    }: Pick<CallParsed<'keys.undoCheck'>, 'acceptsDenial' | 'listsAll'> = {},
+    { listsAll }: Pick<CallParsed<'keys.undoCheck'>, 'listsAll'> = {},
   ): Promise<UndoCheck> {
     this.#requireIdle();
     await this.#folder.requireUnclaimed();
@@ -228,7 +223,7 @@ export class BulkOperations implements Disposable {
     const role = await RoleCheck.begin(this.#access);
     await role.noteSteps(() => undoStepsToCheck(folder, planned));
     role.requireReadable();
-    const verdict = role.verdict(acceptsDenial);
+    const verdict = role.verdict();
     const { edit } = await folder.planEditUndo(etcd, undone);
     const source = { connection: this.#etcd, folder, policy, retry: { ...this.#retry, signal } };
     const undo = unsentUndo(source, { ...planned, edit });

@@ -73,7 +73,6 @@ export interface PlanOptions {
 interface CheckOptions {
   sampleSize?: number | undefined;
   listsAll?: boolean | undefined;
-  acceptsDenial?: boolean | undefined;
   matchedAt?: number | undefined;
   role: RoleCheck;
 }
@@ -131,7 +130,6 @@ export async function* checkBulk(
     sampleSize = MAX_BULK_SAMPLE,
     listsAll,
     matchedAt = Number.POSITIVE_INFINITY,
-    acceptsDenial,
     role,
   }: CheckOptions,
 ): AsyncGenerator<BulkCheck, undefined> {
@@ -181,7 +179,7 @@ export async function* checkBulk(
     if (outdated > 0) totals.outdated = outdated;
     if (unjoined !== undefined) totals.unjoined = unjoined;
     if (isLast && unseen.size > 0) totals.missing = unseen.size;
-    yield isLast ? { ...totals, ...role.verdict(acceptsDenial) } : totals;
+    yield isLast ? { ...totals, ...role.verdict() } : totals;
   }
 }
 

@@ -50,7 +50,6 @@ export type ImportRules = Pick<ImportChoice, 'overwrite' | 'keepsLeases' | 'isOw
 /** See `keys.importCheck`. */
 export interface CheckedRules extends ImportRules {
   except?: readonly Uint8Array[] | undefined;
-  listsForbidden?: boolean | undefined;
   listsAll?: boolean | undefined;
   /** The prefix that was added to the keys of the file. */
   prefix?: Uint8Array | undefined;
@@ -170,7 +169,7 @@ export async function* checkImport(
     yield report(false);
   }
   file.isNew = isNew;
-  yield { ...report(true), ...role.verdict(choice.listsForbidden) };
+  yield { ...report(true), ...role.verdict() };
 }
 
 function rulesFor(

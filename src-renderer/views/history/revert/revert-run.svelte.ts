@@ -104,8 +104,7 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   }
 
   protected openCheck({ onItems, onEnd }: Handlers<ChangeCheck & RevertCheck>): void {
-    const input = { ...this.#input, acceptsDenial: true };
-    this.task.run(this.client, 'history.revertCheck', input, {
+    this.task.run(this.client, 'history.revertCheck', this.#input, {
       onItems: (checks) =>
         onItems(checks.map((check) => ({ ...check, revision: check.checkedAt }))),
       onEnd,
@@ -145,7 +144,7 @@ export class UndoRun extends CallCheckedRun<UndoCheck> {
   }
 
   protected readPreview(signal: AbortSignal): Promise<UndoCheck> {
-    return this.client.call('keys.undoCheck', { ...this.#input, acceptsDenial: true }, { signal });
+    return this.client.call('keys.undoCheck', this.#input, { signal });
   }
 
   protected openRun(_revision: number, handlers: Handlers<BulkProgress>): void {

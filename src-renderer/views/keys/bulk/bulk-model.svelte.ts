@@ -118,7 +118,6 @@ export class BulkModel extends ChangeRun<BulkCheck> {
         action,
         sampleSize: SAMPLE_KEYS,
         matchedAt: this.#matchedAt,
-        acceptsDenial: true,
       },
       handlers,
     );

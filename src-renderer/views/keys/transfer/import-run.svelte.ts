@@ -168,7 +168,6 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       prefix,
       encoding,
       skipLeased,
-      listsForbidden: true,
     };
     this.task.run(this.client, 'keys.importCheck', input, {
       ...handlers,

@@ -145,7 +145,7 @@ async function checked(
 ): Promise<BulkCheck> {
   const status = new StatusLine(output);
   let check: BulkCheck | undefined;
-  const input = { clusterId, ...wanted, acceptsDenial: true };
+  const input = { clusterId, ...wanted };
   await client.follow('keys.bulkCheck', input, (item) => {
     check = item;
     status.show(`Checking ${countKeys(item.total)}`, item.scanned, item.total);

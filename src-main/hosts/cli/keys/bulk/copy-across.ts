@@ -174,7 +174,7 @@ async function compare(
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
   let last: ImportCheck | undefined;
-  const input = { clusterId, id, ...rules, listsForbidden: true };
+  const input = { clusterId, id, ...rules };
   await client.follow('keys.importCheck', input, (item) => {
     last = item;
     status.show(`Comparing ${countKeys(item.total)}`, item.scanned, item.total);

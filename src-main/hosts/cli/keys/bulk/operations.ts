@@ -157,7 +157,7 @@ async function previewUndo(
   output: Output,
 ): Promise<number> {
   const { client, clusterId } = target;
-  const input = { clusterId, id, acceptsDenial: true, listsAll: listsAllKeys(flags) };
+  const input = { clusterId, id, listsAll: listsAllKeys(flags) };
   const check = await withUndoHistory(target, { ...flags, id }, output, (ifExpensive) =>
     client.call('keys.undoCheck', { ...input, ifExpensive }),
   );

@@ -190,7 +190,7 @@ async function checked(
   const status = new StatusLine(output);
   let check: RevertCheck | undefined;
   try {
-    await client.follow('history.revertCheck', { ...input, acceptsDenial: true }, (item) => {
+    await client.follow('history.revertCheck', input, (item) => {
       check = item;
       status.show(`Checking ${countKeys(item.total)}`, item.scanned, item.total);
       return false;

@@ -174,7 +174,6 @@ test('History lists its rows before their summaries, and reads only the visible 
   const keys = Array.from({ length: 100 }, (_, i) => `/key${i}`);
   const { fake, visit } = visitor(HistoryView);
   const page = await visit();
-  expect(fake.lastCall('history.page').input).toMatchObject({ omitsSummaries: true });
   fake.lastCall('history.page').resolve(historyPage(keys));
   await settled();
   expect(page.has('history-entry')).toBe(true);

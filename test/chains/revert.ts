@@ -55,9 +55,9 @@ function revertedRow(
     return later.some(({ rows }) => rows.get(key) === null) ? 'skipped' : null;
   }
   if (present === null && model.isDeletedAgain(key, commit.revision)) return 'skipped';
-  // The previous lease returns only if the key still has the one that replaced it.
-  const restoresLease =
-    after !== null && present?.lease === after.lease && !model.hasEnded(before.lease);
+  // The previous lease returns with a deleted key, and otherwise only if the key still has the one that replaced it.
+  const isUntouched = after === null ? present === null : present?.lease === after.lease;
+  const restoresLease = isUntouched && !model.hasEnded(before.lease);
   const row = { value: before.value, lease: restoresLease ? before.lease : (present?.lease ?? 0n) };
   return row.value === present?.value && row.lease === present.lease ? 'same' : row;
 }

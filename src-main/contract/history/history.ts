@@ -77,9 +77,8 @@ const reverted = {
     .array(z.object({ after: revision, upTo: changeRevision }).strict())
     .max(MAX_SELECTED_REVISIONS)
     .optional(),
+  /** Also reverts keys with a lease. A deleted key returns with its lease if that can be attached, and otherwise never expires. */
   includesLeased: z.boolean(),
-  /** With `includesLeased`, a deleted key returns with its lease if that can be attached. Otherwise it never expires. */
-  attachesLeases: z.boolean().optional(),
   /** Leaves out the keys that the user may not write, instead of refusing the revert. */
   skipsUnwritable: z.boolean().optional(),
   /** Skips versions of Kubernetes objects that are marked for deletion, which would only be deleted again. */
@@ -108,15 +107,14 @@ export const HISTORY_CALLS = {
       compactedAt: revision.default(0),
       /** The page is full with this many entries. */
       limit: z.number().int().min(1).max(MAX_PAGE_ENTRIES).optional(),
-      /** Leaves every `summary` null, which saves two reads per entry. Use `history.summaries` for them. */
-      omitsSummaries: z.boolean().optional(),
       namesAll,
       /** Lets a slow page end with its first entries, before it is full. */
       mayEndEarly: z.boolean().optional(),
-      /** The page ends before the revisions that are expensive to read, and fails only if it starts with them. */
+      /**
+       * The page ends before the revisions that are expensive to read, and fails only if it starts with them. A replay
+       * also counts as expensive if its range proves busy, because `history.netPage` is quicker then.
+       */
       ifExpensive,
-      /** With `ifExpensive`, also counts a replay as expensive if its range proves busy. `history.netPage` is quicker then. */
-      refusesLong: z.boolean().optional(),
     }),
     output: gives<HistoryPage>(),
     effect: 'read',
@@ -125,8 +123,8 @@ export const HISTORY_CALLS = {
     needs: 'history',
   },
   /**
-   * Like `history.page` without summaries and without a replay. It lists only the last write of each key, and the
-   * deletions. The deletion of a key that was created after revision `after` may be missing.
+   * Like `history.page` without a replay. It lists the last write of each key, the earlier versions of rarely written
+   * keys, and the deletions. The deletion of a key that was created after revision `after` may be missing.
    */
   'history.netPage': {
     input: inCluster({
@@ -136,8 +134,6 @@ export const HISTORY_CALLS = {
       upTo: revision,
       /** The `upTo` of the first page. Keys that were written again by then are not listed again. */
       listedAt: revision.optional(),
-      /** Also lists the earlier versions of rarely written keys. */
-      listsEarlier: z.boolean().optional(),
       namesAll,
       compactedAt: revision.default(0),
     }),
@@ -161,27 +157,26 @@ export const HISTORY_CALLS = {
     cost: 'result',
     needs: 'history',
   },
-  /** Counts the keys that a revision or a selection changed outside the filter. Throws Compacted. */
+  /** Counts the keys that a revision or a selection changed outside the filter, and finds the selection's neighbours. Throws Compacted. */
   'history.otherKeys': {
     input: inCluster({
       filter,
       revision: changeRevision,
       selection,
-      /** Also finds the unselected changes that continue the selection. They are derived from the keys that it names. */
-      findsNeighbours: z.boolean().optional(),
     }),
     output: gives<OtherKeys>(),
     effect: 'read',
     cost: 'store',
     needs: 'history',
   },
-  /** Lists the keys of the last `history.revertCheck` in order, also after its run. Throws FailedPrecondition for any other preview. */
+  /**
+   * Lists the keys of the last `history.revertCheck`, also after its run. Those that have changed again come first, each
+   * with `ifOverwritten` and the summary of that write. Throws FailedPrecondition for any other preview.
+   */
   'history.revertKeys': {
     input: inCluster({
       revision: changeRevision,
       ...preview,
-      /** Lists the keys that have changed again first, each with `ifOverwritten` and the summary of that write. */
-      startsWithChanged: z.boolean().optional(),
       /** Lists only the keys with these verdicts. */
       verdicts: z.array(z.enum(REVERT_VERDICTS)).optional(),
       offset: z.number().int().min(0),
@@ -307,11 +302,11 @@ export interface HistoryEntry {
   isNet?: true;
   /** One of its keys may have earlier writes that the net changes do not list, although they are in their span. */
   hidesEarlier?: true;
-  /** Describes the first change. Null if its values are unknown. */
+  /** Describes the first change. Null if its values are unknown, and in a page, whose rows use `history.summaries`. */
   summary: ValueSummary | null;
-  /** With `omitsSummaries`, the size of the value that the first change wrote. It estimates the cost of the summary. */
+  /** The size of the value that the first change wrote. It estimates the cost of the summary. */
   valueBytes?: number;
-  /** With `omitsSummaries`, how often the key of the first change had been written since its creation. */
+  /** How often the key of the first change had been written since its creation. */
   version?: number;
   /** When the revision was first seen. */
   atMs: number | null;
@@ -360,7 +355,7 @@ export interface OtherKeys {
   isComplete: boolean;
   /** Keys with the names of the deleted ones that unselected revisions created in another folder, as a move does. */
   copies?: { folder: Uint8Array; count: number };
-  /** Set with `findsNeighbours`, with at most one for each side. It is a hint, so an empty list proves nothing. */
+  /** The unselected changes that continue the selection, at most one for each side. It is a hint, so an empty list proves nothing. */
   neighbours?: Neighbour[];
 }
 

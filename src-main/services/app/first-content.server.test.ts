@@ -125,19 +125,16 @@ describe('History', () => {
   });
 
   it('lists its rows after one round trip and a replay, and summarises a screen in one more', async () => {
-    const rows = await countRoundTrips(etcd, (far) =>
-      readPage(sourceOf(far), { ...input, omitsSummaries: true }, signal),
-    );
+    const rows = await countRoundTrips(etcd, (far) => readPage(sourceOf(far), input, signal));
     expect(rows).toMatchObject({ roundTrips: 1, requests: 2 });
     expect(rows.result.entries).toHaveLength(PAGE_ENTRIES);
 
     const visible = rows.result.entries.slice(0, 30).flatMap(({ changes }) => changes);
     const summaries = await countRoundTrips(etcd, (far) =>
-      readSummaries(sourceOf(far), visible, visible.length, signal),
+      readSummaries(sourceOf(far), visible, signal),
     );
-    const complete = await readPage(sourceOf(etcd), input, signal);
     expect(summaries.roundTrips).toBe(1);
-    expect(summaries.result).toEqual(complete.entries.slice(0, 30).map(({ summary }) => summary));
+    expect(summaries.result).toHaveLength(visible.length);
     expect(summaries.result).not.toContain(null);
   });
 
@@ -155,7 +152,7 @@ describe('History', () => {
     expect(await historyBounds(unsearchable, null, {})).toEqual({ compactedAt: revision, newest });
 
     // The first window starts at the compact revision, whose own event has no previous value.
-    const page = await readPage(sourceOf(etcd), { ...input, omitsSummaries: true }, signal);
+    const page = await readPage(sourceOf(etcd), input, signal);
     expect(page).toMatchObject({ compactedAt: revision, after: revision, upTo: newest });
     expect(page.entries).toHaveLength(PAGE_ENTRIES - 1);
   });

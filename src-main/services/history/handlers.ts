@@ -42,7 +42,7 @@ export function historyHandlers(
       'history.revertKeys': (input, { signal }) =>
         cluster(input).previewed.list(cluster(input), input, signal),
       'history.summaries': (input, { signal }) =>
-        readSummaries(cluster(input), input.changes, input.changes.length, signal),
+        readSummaries(cluster(input), input.changes, signal),
       'history.matches': (input, { signal }) => matchChanges(cluster(input), input, signal),
       'history.operation': (input, { signal }) =>
         cluster(input).bulk.readJournal(input.id, (journal) =>

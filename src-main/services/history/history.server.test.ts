@@ -40,8 +40,19 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     removeDir(dataDir);
   });
 
-  const page = (filter: HistoryFilter, span = {}) =>
-    client.call('history.page', { clusterId, filter, ...span });
+  /** Reads a page and then its summaries, as the view does. */
+  async function page(filter: HistoryFilter, span = {}) {
+    const read = await client.call('history.page', { clusterId, filter, ...span });
+    const summarized = read.entries.map(async (entry) => {
+      const changes = entry.changes
+        .slice(0, 1)
+        .map(({ key, revision }) => ({ key: Buffer.from(key), revision }));
+      const [summary = null] = await client.call('history.summaries', { clusterId, changes });
+      return { ...entry, summary };
+    });
+    return { ...read, entries: await Promise.all(summarized) };
+  }
+
   const stored = async (prefix: string) => Object.fromEntries(await etcd.local(prefix));
   const put = async (key: string, value: string) =>
     (await etcd.put(key, value)).header?.revision ?? 0;
@@ -151,7 +162,7 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     await etcd.delete('/lock');
     expect(await preview(deletion)).toMatchObject({ restores: 0, leased: 1 });
     await (await preview(deletion, below(''), true)).run();
-    expect((await etcd.get('/lock')).kvs).toMatchObject([{ lease: 0n }]);
+    expect((await etcd.get('/lock')).kvs).toMatchObject([{ lease: BigInt(`0x${id}`) }]);
   });
 
   it('pages backwards without gaps or repeats', async () => {

@@ -9,7 +9,6 @@ type KeyState = Pick<KeyValue, 'value' | 'lease' | 'createRevision'>;
 
 export interface RevertRules {
   includesLeased: boolean;
-  attachesLeases?: boolean | undefined;
   /** Reverts a change even if the key has changed again. */
   isForced?: boolean;
   /** The key is absent, but was created and deleted again after its newest selected change. */
@@ -25,10 +24,10 @@ interface RevertedChange extends Versions {
 
 export function mayRestoreLease(
   { before, after }: Pick<Versions, 'before' | 'after'>,
-  { includesLeased, attachesLeases }: Omit<RevertRules, 'isTerminating'>,
+  { includesLeased }: Omit<RevertRules, 'isTerminating'>,
 ): boolean {
   if (before === null) return false;
-  return after === null ? includesLeased && attachesLeases === true : before.lease !== after.lease;
+  return after === null ? includesLeased : before.lease !== after.lease;
 }
 
 export class KeyRevert {

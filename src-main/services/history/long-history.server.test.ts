@@ -25,7 +25,7 @@ describe.skipIf(!hasEtcd)('a long history', inFull, () => {
     });
     const readOld = async (prefix: string) => {
       const filter = below(prefix, { onlyDeletions: true });
-      const input = { clusterId, filter, ifExpensive: 'refuse', refusesLong: true } as const;
+      const input = { clusterId, filter, ifExpensive: 'refuse' } as const;
       const { after: upTo } = await client.call('history.page', input);
       const { entries } = await client.call('history.page', { ...input, upTo });
       return entries.map(({ revision }) => revision);
@@ -49,7 +49,7 @@ describe.skipIf(!hasEtcd)('a long history', inFull, () => {
     };
     const before = await countSentEvents();
     const filter = below('', { onlyDeletions: true });
-    const step = { clusterId, filter, ifExpensive: 'once', refusesLong: true, upTo: 50 } as const;
+    const step = { clusterId, filter, ifExpensive: 'once', upTo: 50 } as const;
     const { entries } = await client.call('history.page', step);
     expect(entries.map(({ revision }) => revision)).toEqual([5, 4]);
     await expect.poll(countSentEvents).toBeGreaterThan(before + 50);

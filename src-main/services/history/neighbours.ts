@@ -134,20 +134,22 @@ async function readEntries(
   maxKeys?: number,
 ): Promise<HistoryEntry[] | null> {
   const filter = readableUnder(keyOf(folder));
-  const rules = { omitsSummaries: true, refusesLong: true, limit: MAX_PAGE_ENTRIES };
   const entries: HistoryEntry[] = [];
   const after = Math.max(1, span.after);
   for (let upTo = span.upTo, compactedAt = 0; upTo > Math.max(after, compactedAt);) {
     const input = { clusterId: '', filter, after, upTo, compactedAt };
     const policy = { refuses: true, stopsIfCut: true };
-    const page = await readPage(source, { ...input, ...rules }, signal, policy).catch(
-      async (error: unknown) => {
-        if (!(error instanceof CodedError && error.code === 'Expensive')) throw error;
-        const listing = new KeyListing(source.etcd, await listedRanges(source, filter), signal);
-        if (maxKeys && (await listing.count(rangeOfFilter(filter), 0)) > maxKeys) return null;
-        return readNetPage(source, { ...input, listsEarlier: true }, signal);
-      },
-    );
+    const page = await readPage(
+      source,
+      { ...input, limit: MAX_PAGE_ENTRIES },
+      signal,
+      policy,
+    ).catch(async (error: unknown) => {
+      if (!(error instanceof CodedError && error.code === 'Expensive')) throw error;
+      const listing = new KeyListing(source.etcd, await listedRanges(source, filter), signal);
+      if (maxKeys && (await listing.count(rangeOfFilter(filter), 0)) > maxKeys) return null;
+      return readNetPage(source, input, signal);
+    });
     if (page === null) return null;
     entries.push(...page.entries);
     ({ after: upTo, compactedAt } = page);

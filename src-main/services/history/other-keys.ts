@@ -28,8 +28,7 @@ export async function findOtherChanges(
   input: CallParsed<'history.otherKeys'>,
   signal: AbortSignal,
 ): Promise<OtherKeys> {
-  const { filter, selection = [], findsNeighbours } = input;
-  if (!findsNeighbours) return countOtherKeys(source, input, signal);
+  const { filter, selection = [] } = input;
   const [others, neighbours, [{ key, end }]] = await Promise.all([
     countOtherKeys(source, input, signal),
     findNeighbours(source, selection, signal),

@@ -21,7 +21,7 @@ export const PAGE_ENTRIES = 100;
 const OLD_PAGE_ENTRIES = 600;
 /** The number of revisions in each window. A page ends after the last window, even if it is not full. */
 const WINDOWS = [PAGE_ENTRIES, 2_000, 10_000, 40_000];
-/** With `refusesLong`, all revisions before these are one window, which takes a single round if the range is quiet. */
+/** All revisions before these are one window, which takes a single round if the range is quiet. */
 const RECENT_REVISIONS = 12_100;
 
 export interface PageQuery extends CallParsed<'history.page'> {
@@ -47,14 +47,14 @@ export async function nextWindow(
   signal: AbortSignal,
 ): Promise<Window | null> {
   const { etcd, growth } = source;
-  const { ranges, filter, policy, refusesLong, limit = PAGE_ENTRIES } = query;
+  const { ranges, filter, policy, limit = PAGE_ENTRIES } = query;
   const { newest, after: upTo } = page;
   // The events of the compact revision are left out: their previous values are gone, and so may be its deletions.
   const oldest = Math.max(query.after, page.compactedAt, EMPTY_REVISION);
   const after = Math.max(upTo - (WINDOWS[index] ?? 0), oldest);
   if (after >= upTo || page.entries.length >= limit) return null;
   const recent = newest - RECENT_REVISIONS;
-  const receivesPuts = refusesLong && upTo <= recent;
+  const receivesPuts = upTo <= recent;
   if (!policy.refuses) return { after, limit, isCut: false, receivesPuts };
 
   const findCheapStart = () => growth.findCheapStart(etcd, signal);
@@ -66,7 +66,7 @@ export async function nextWindow(
     onlyDeletions: filter.onlyDeletions,
     findCheapStart,
   };
-  const reachesOld = refusesLong && after < recent && (await loadsAllHistory(etcd));
+  const reachesOld = after < recent && (await loadsAllHistory(etcd));
   if (reachesOld && page.upTo <= recent) {
     const cheap = await planCheapReplay(etcd, { ...wanted, after: oldest }, { signal });
     return { ...cheap, limit: Math.max(limit, OLD_PAGE_ENTRIES), isCut: cheap.after > oldest };

@@ -8,13 +8,10 @@ import { AllChanges } from './all-changes.ts';
 import { type HistorySource, replayChanges } from './events.ts';
 import { listedRanges } from './listed-ranges.ts';
 import { nextWindow, type PageQuery, refusePage } from './page-windows.ts';
-import { readSummaries } from './summaries.ts';
 import { WindowSearch } from './window-search.ts';
 
 /** With `mayEndEarly`, a page that has entries reads no further window after this time. */
 const EARLY_END_MS = 500;
-/** A page's values are not limited in size, so only a few are read at a time. */
-const CONCURRENT_SUMMARIES = 8;
 
 export interface PageSource extends HistorySource {
   values: ValueDecoder;
@@ -35,15 +32,7 @@ export async function readPage(
     ),
     bounds.compactedAt,
   ]);
-  const page = withoutCompacted(read, compactedAt);
-  if (input.omitsSummaries) return page;
-  const changes = page.entries.flatMap((entry) => entry.changes.slice(0, 1));
-  const summaries = await readSummaries(source, changes, CONCURRENT_SUMMARIES, signal);
-  const entries = page.entries.map(({ valueBytes: _, version: __, ...entry }, i) => ({
-    ...entry,
-    summary: summaries[i] ?? null,
-  }));
-  return { ...page, entries };
+  return withoutCompacted(read, compactedAt);
 }
 
 /** A window that starts exactly at the compact revision is replayed without an error. */

@@ -30,8 +30,8 @@ interface KeptPreview {
   id: string;
   /** Null once a run has taken it. */
   plan: RevertPlan | null;
+  /** Those that have changed again come first. */
   keys: readonly PlannedKey[];
-  changedFirst: readonly PlannedKey[];
 }
 
 interface Preview {
@@ -50,8 +50,7 @@ export class PreviewedKeys implements Disposable {
     this.dispose();
     this.#timer = setTimeout(() => this.dispose(), KEEP_MS).unref();
     const rank = ({ ifOverwritten }: PlannedKey) => (ifOverwritten === null ? 1 : 0);
-    const changedFirst = keys.toSorted((a, b) => rank(a) - rank(b));
-    this.#last = { id: idOf(preview), plan, keys, changedFirst };
+    this.#last = { id: idOf(preview), plan, keys: keys.toSorted((a, b) => rank(a) - rank(b)) };
   }
 
   /** Returns the plan once. Returns null if it has expired, or if another preview has replaced it. */
@@ -65,16 +64,16 @@ export class PreviewedKeys implements Disposable {
   /** Throws FailedPrecondition if the preview is no longer kept, and Compacted. */
   async list(
     { etcd, values }: HistorySource,
-    { offset, limit, startsWithChanged, verdicts, ...preview }: CallParsed<'history.revertKeys'>,
+    { offset, limit, verdicts, ...preview }: CallParsed<'history.revertKeys'>,
     signal: AbortSignal,
   ): Promise<RevertedKey[]> {
     if (this.#last?.id !== idOf(preview))
       throw failure('FailedPrecondition', historyMessage('previewOutdated'));
-    const keys = this.#last[startsWithChanged ? 'changedFirst' : 'keys'];
+    const { keys } = this.#last;
     const wanted = verdicts ? keys.filter(({ verdict }) => verdicts.includes(verdict)) : keys;
     const page = wanted.slice(offset, offset + limit);
     return mapInParallel(page, CONCURRENT_SUMMARIES, async ({ ifOverwritten, ...planned }) => {
-      const offer = startsWithChanged && ifOverwritten !== null ? { ifOverwritten } : null;
+      const offer = ifOverwritten === null ? null : { ifOverwritten };
       const isWritable = offer?.ifOverwritten === 'restore' || offer?.ifOverwritten === 'delete';
       if (planned.verdict !== 'restore' && !isWritable) {
         const unwritten = planned.verdict === 'skipped' && { revision: 0, losesLease: false };

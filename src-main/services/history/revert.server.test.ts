@@ -28,8 +28,8 @@ async function open() {
     const page = { clusterId, revision, checkedAt, digest, offset: 0, limit: 40 };
     return {
       check,
-      list: async (order: { startsWithChanged?: true } = {}) =>
-        (await client.call('history.revertKeys', { ...page, ...order })).map(
+      list: async () =>
+        (await client.call('history.revertKeys', page)).map(
           ({ key, verdict, ifOverwritten, summary }) =>
             [text(key), verdict, ifOverwritten, summary?.right].filter(Boolean).join(' '),
         ),
@@ -62,9 +62,9 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     const broken = await etcd.local('/app/');
     const { list, run } = await preview(revisions);
     expect(await list()).toEqual([
+      '/app/c skipped restore good c',
       '/app/a restore good a',
       '/app/b restore good b',
-      '/app/c skipped',
       '/app/e delete',
     ]);
     const { id } = await run();
@@ -111,7 +111,7 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
       '/pg/status': 'new',
     });
     expect((await etcd.get('/pg/leader')).kvs[0]?.lease).toBe(BigInt(`0x${lease}`));
-    expect(await list({ startsWithChanged: true })).toEqual([
+    expect(await list()).toEqual([
       ...names.slice(1).map((name) => `/pg/${name} skipped restore good ${name}`),
       '/pg/stray skipped delete',
       '/pg/a restore good a',
@@ -134,10 +134,7 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     const neighboursOf = async (selection: SelectedRevision[]) => {
       const revision = selection.at(-1)?.revision ?? 0;
       const input = { clusterId: scene.clusterId, filter: below(''), revision, selection };
-      const found = await scene.client.call('history.otherKeys', {
-        ...input,
-        findsNeighbours: true,
-      });
+      const found = await scene.client.call('history.otherKeys', input);
       return found.neighbours?.map(
         ({ side, change, count }) => `${side} ${text(change.key)} ${count}`,
       );
@@ -174,7 +171,7 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     }
     scene.ctl('lease', 'revoke', leases.gone ?? '');
     expect((await preview(revisions)).check).toMatchObject({ restores: 0, leased: 3 });
-    const rules = { includesLeased: true, attachesLeases: true };
+    const rules = { includesLeased: true };
     const { check, run } = await preview(revisions, rules);
     expect(check).toMatchObject({ restores: 3, permanent: 1 });
     scene.ctl('lease', 'revoke', leases.late ?? '');
@@ -210,7 +207,7 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
       scene.ctl(...command.split(' '));
     await scene.connect({ user: { name: 'net', password: 'word' } });
     const filter = { ...below(''), acceptsReadable: true };
-    const rules = { filter, includesLeased: true, attachesLeases: true };
+    const rules = { filter, includesLeased: true };
     const denied = await preview(revisions, rules);
     expect(denied.check).toMatchObject({ restores: 3, unwritable: 1, forbidden: { count: 1 } });
     await expect(denied.run()).rejects.toMatchObject({ code: 'PermissionDenied' });

@@ -1,24 +1,21 @@
 import { summaryOf } from '#common/values/summary.ts';
 import type { KeyChange, ValueSummary } from '#contract/history/history.ts';
-import { inParallel } from '../shared/parallel.ts';
 import { isCompacted, readValues } from './entry.ts';
 import type { HistorySource } from './events.ts';
 
 /** Describes each change from its two values. A change whose previous value was compacted has no summary. */
-export async function readSummaries(
+export function readSummaries(
   { etcd, values }: HistorySource,
   changes: readonly Pick<KeyChange, 'key' | 'revision'>[],
-  concurrency: number,
   signal: AbortSignal,
 ): Promise<(ValueSummary | null)[]> {
-  const summaries: (ValueSummary | null)[] = changes.map(() => null);
-  await inParallel([...changes.entries()], concurrency, async ([index, change]) => {
+  const summarize = async (change: (typeof changes)[number]) => {
     try {
-      const changed = await readValues(etcd, change, signal);
-      summaries[index] = await summaryOf(values, change.key, changed);
+      return await summaryOf(values, change.key, await readValues(etcd, change, signal));
     } catch (error) {
       if (!isCompacted(error)) throw error;
+      return null;
     }
-  });
-  return summaries;
+  };
+  return Promise.all(changes.map(summarize));
 }

@@ -343,12 +343,11 @@ export class HistoryModel {
         const ifExpensive = isAgreed ? 'once' : 'refuse';
         return client.call(
           'history.page',
-          { ...input, ...span, omitsSummaries: true, refusesLong: true, ifExpensive },
+          { ...input, ...span, ifExpensive },
           { signal: stop === undefined ? signal : AbortSignal.any([signal, stop]) },
         );
       },
-      net: (span) =>
-        client.call('history.netPage', { ...input, ...span, listsEarlier: true }, { signal }),
+      net: (span) => client.call('history.netPage', { ...input, ...span }, { signal }),
     };
   }
 

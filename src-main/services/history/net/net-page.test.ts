@@ -195,10 +195,17 @@ describe('net changes', () => {
           .map(({ key, revision }) => `${revision} ${text(key)}`),
       );
     const { kvs } = await store.etcd.range({ key: Buffer.of(0), rangeEnd: Buffer.of(0) });
-    const written = kvs.filter(({ modRevision }) => modRevision > compactedAt);
-    expect(listed((kind) => kind !== 'deleted').sort()).toEqual(
-      written.map(({ key, modRevision }) => `${modRevision} ${text(key)}`).sort(),
-    );
+    // No key is written often enough to count as busy, so every version of a remaining key is listed.
+    const written: string[] = [];
+    for (const { key, modRevision, createRevision } of kvs) {
+      for (let revision = modRevision; revision > compactedAt;) {
+        written.push(`${revision} ${text(key)}`);
+        if (revision === createRevision) break;
+        const earlier = await store.etcd.range({ key, revision: revision - 1 });
+        revision = earlier.kvs[0]?.modRevision ?? 0;
+      }
+    }
+    expect(listed((kind) => kind !== 'deleted').sort()).toEqual(written.sort());
     const nameOf = ({ revision, key }: Deleted) => `${revision} ${key}`;
     const deletions = listed((kind) => kind === 'deleted');
     const required = store.deleted.filter(({ created }) => created <= compactedAt);
@@ -221,7 +228,7 @@ describe('net changes', () => {
     store.fill('/load/', NET_PAGE_WRITES + 50);
     for (let i = 1; i < MAX_RARE_WRITES; i++) versions.unshift(store.put('/config/timeout', 'bad'));
     store.beat(7 * (MAX_RARE_WRITES + 1));
-    const found = (await store.allPages({ listsEarlier: true })).flatMap(rows);
+    const found = (await store.allPages()).flatMap(rows);
     const revisionsOf = (name: string) =>
       found.filter(([, , key]) => key === name).map(([revision]) => revision);
     expect(revisionsOf('/config/timeout')).toEqual(versions);
@@ -241,7 +248,7 @@ describe('net changes', () => {
     const first = await store.page();
     store.listedRows = 0;
     const second = await store.page({ upTo: first.after, listedAt: store.revision });
-    expect([first.entries.length, second.entries.length]).toEqual([NET_PAGE_DELETIONS, 11]);
+    expect([first.entries.length, second.entries.length]).toEqual([NET_PAGE_DELETIONS, 12]);
     expect(await store.changedKeys(changedAt)).toEqual(['changed /a/00007']);
     expect(store.listedRows).toBeLessThan(count / 4);
   });

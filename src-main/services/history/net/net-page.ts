@@ -60,7 +60,7 @@ export async function readNetPage(
 async function readPage(
   source: NetSource,
   listing: KeyListing,
-  { filter, search = { words: [] }, listsEarlier, ...wanted }: NetInput,
+  { filter, search = { words: [] }, ...wanted }: NetInput,
   bounds: HistoryBounds,
   signal: AbortSignal,
 ): Promise<HistoryPage> {
@@ -76,7 +76,7 @@ async function readPage(
   let revisions = groupWrites(filter.onlyDeletions ? [] : listed, page);
   let after = findPageStart(revisions, changeFilter) ?? oldest;
   let ofBusyKeys = new Set<number>();
-  if (listsEarlier && !filter.onlyDeletions) {
+  if (!filter.onlyDeletions) {
     const { rare, busy } = await divideRewrittenKeys(listing, listed, oldest, changeFilter);
     ofBusyKeys = new Set(busy.map(({ modRevision }) => modRevision));
     const earlier = await readEarlierVersions(listing, rare, { after, upTo });

@@ -28,11 +28,10 @@ async function readPage(
   signal: AbortSignal,
 ): Promise<HistoryPage> {
   try {
-    const rules = { omitsSummaries: true, refusesLong: true, ifExpensive: 'refuse' } as const;
-    const limit = MAX_PAGE_ENTRIES;
-    return await client.call('history.page', { ...input, ...rules, limit }, { signal });
+    const rules = { ifExpensive: 'refuse', limit: MAX_PAGE_ENTRIES } as const;
+    return await client.call('history.page', { ...input, ...rules }, { signal });
   } catch (error) {
     if (!isExpensive(error)) throw error;
-    return client.call('history.netPage', { ...input, listsEarlier: true }, { signal });
+    return client.call('history.netPage', input, { signal });
   }
 }

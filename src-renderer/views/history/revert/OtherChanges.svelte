@@ -24,7 +24,7 @@ const w = useMessages(historyMessages);
 const { filter, revision, selection } = $derived(target);
 const subject = $derived(w((selection?.length ?? 1) > 1 ? 'theseRevisions' : 'thisRevision'));
 const others = new Latest(() => {
-  const input = { clusterId, filter, revision, selection, findsNeighbours: true };
+  const input = { clusterId, filter, revision, selection };
   return client.call('history.otherKeys', input, { signal: getAbortSignal() });
 });
 </script>

@@ -86,7 +86,6 @@ async function read(from: number, to: number): Promise<void> {
         ...preview,
         offset: page * PAGE_ROWS,
         limit: PAGE_ROWS,
-        startsWithChanged: true,
       };
       pages.set(page, await client.call('history.revertKeys', input, { signal: abort.signal }));
       error = null;

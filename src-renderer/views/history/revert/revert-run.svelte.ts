@@ -119,7 +119,7 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   get #input() {
     const { clusterId, includesLeased, skipsUnwritable, skipsTerminating } = this;
     const { revision, filter, keys, selection } = this.#target;
-    const rules = { includesLeased, attachesLeases: true, skipsUnwritable, skipsTerminating };
+    const rules = { includesLeased, skipsUnwritable, skipsTerminating };
     const overwrites = this.overwrittenKeys;
     return { clusterId, revision, filter, keys, selection, overwrites, ...rules };
   }

@@ -159,7 +159,7 @@ export class ChangeListing {
 
   /** Returns null if the replay is expensive, unless the user has requested it. */
   async #replay(span: RevisionSpan, limit: number): Promise<HistoryPage | null> {
-    const rules = { limit, omitsSummaries: true, mayEndEarly: true, refusesLong: true };
+    const rules = { limit, mayEndEarly: true };
     const ifExpensive = this.#hasAgreedToReplay ? 'once' : 'refuse';
     try {
       const input = { ...this.#input, ...span, ...rules, ifExpensive } as const;
@@ -174,7 +174,7 @@ export class ChangeListing {
   }
 
   async #readNet(span: RevisionSpan, listedAt = span.upTo): Promise<HistoryPage> {
-    const input = { ...this.#input, ...span, listedAt, listsEarlier: true };
+    const input = { ...this.#input, ...span, listedAt };
     return this.#note(await this.#target.client.call('history.netPage', input));
   }
 

@@ -14,7 +14,7 @@ export async function describeOtherChanges(
   const input = { clusterId, filter, revision: selection[0].revision, selection };
   // A hint must not prevent the revert.
   const others = await client
-    .call('history.otherKeys', { ...input, findsNeighbours: true })
+    .call('history.otherKeys', input)
     .catch((): OtherKeys => ({ count: 0, isComplete: false }));
   const { count, isComplete, copies, neighbours = [] } = others;
   const isReverted = ({ change: { revision } }: Neighbour) =>

@@ -60,7 +60,7 @@ export async function readKeys(
     { length: Math.ceil(count / MAX_SUMMARIES) },
     (_, i) => i * MAX_SUMMARIES,
   );
-  const input = { clusterId, revision, checkedAt, digest, startsWithChanged: true, verdicts };
+  const input = { clusterId, revision, checkedAt, digest, verdicts };
   const pages = await mapInParallel(offsets, CONCURRENT_PAGES, (offset) => {
     const limit = Math.min(MAX_SUMMARIES, count - offset);
     return client.call('history.revertKeys', { ...input, offset, limit });

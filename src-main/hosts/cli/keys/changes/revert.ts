@@ -177,7 +177,6 @@ function inputOf(
     selection: revisions,
     spans,
     includesLeased: flags.includeLeased === true,
-    attachesLeases: true,
     skipsUnwritable: flags.skipForbidden === true,
   };
 }

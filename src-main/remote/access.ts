@@ -85,11 +85,10 @@ export class Access implements Disposable {
     if (this.#forwarder !== null || isLocal) return this.#forwarder;
     const proxy = environmentProxy(endpoint.address);
     if (proxy === null) return null;
-    const known = this.#proxies.get(proxy.url);
-    if (known !== undefined) return known;
-    const forwarder = new PortForwarder(tunnelThrough(proxy, this.clock));
-    this.#proxies.set(proxy.url, forwarder);
-    return forwarder;
+    return this.#proxies.getOrInsertComputed(
+      proxy.url,
+      () => new PortForwarder(tunnelThrough(proxy, this.clock)),
+    );
   }
 
   /** Returns the local socket that leads to an endpoint, or null if its host and port are dialled directly. */

@@ -442,8 +442,7 @@ export class AppState implements AppContext {
       this.openDialog('remove', clusterId);
       return;
     }
-    const call = this.#powerCalls.get(clusterId) ?? new Call();
-    this.#powerCalls.set(clusterId, call);
+    const call = this.#powerCalls.getOrInsertComputed(clusterId, () => new Call());
     const run = () => void this.power(clusterId, true, true);
     const write: Write = {
       action: on ? 'clusters.start' : 'clusters.stop',

@@ -20,23 +20,19 @@ export class Shutdown implements Disposable {
   #isForced = false;
 
   constructor() {
-    let ask: (signal: NodeJS.Signals) => void = () => {};
-    let force: (signal: NodeJS.Signals) => void = () => {};
-    this.requested = new Promise((resolve) => {
-      ask = resolve;
-    });
-    this.forced = new Promise((resolve) => {
-      force = resolve;
-    });
+    const requested = Promise.withResolvers<NodeJS.Signals>();
+    const forced = Promise.withResolvers<NodeJS.Signals>();
+    this.requested = requested.promise;
+    this.forced = forced.promise;
     let firstAtMs = 0;
     this.#listener = (signal) => {
       if (!this.#isRequested) firstAtMs = performance.now();
       if (this.#isRequested && performance.now() - firstAtMs >= DUPLICATE_SIGNAL_MS) {
         this.#isForced = true;
-        force(signal);
+        forced.resolve(signal);
       }
       this.#isRequested = true;
-      ask(signal);
+      requested.resolve(signal);
     };
     for (const signal of SIGNALS) process.on(signal, this.#listener);
   }

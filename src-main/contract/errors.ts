@@ -36,7 +36,7 @@ export interface ContractError {
   message: string;
   hint?: string;
   /**
-   * Never derive it from `code`. It is absent for reads, in the errors of version 0.4.0 and older, and if a change to
+   * Never derive it from `code`. It is absent for reads, and if a change to
    * local processes or files was rejected with a message that describes their state.
    */
   outcome?: WriteOutcome;

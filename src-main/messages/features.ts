@@ -182,10 +182,6 @@ export const featuresMessage = defineMessages('features', {
     zh: '所有节点都必须正在运行并跟随领导者，才能开始场景',
   },
   scenarioNeedsNodes: { en: 'this scenario needs {n} nodes', zh: '此场景需要 {n} 个节点' },
-  scenarioNeedsLogs: {
-    en: 'these nodes run an earlier release, which does not report refused votes; restart the cluster first',
-    zh: '这些节点运行的是较早的版本，不会报告被拒绝的投票；请先重启集群',
-  },
   notObserved: {
     en: 'the expected state was not reached within {n} s',
     zh: '{n} 秒内未达到预期状态',

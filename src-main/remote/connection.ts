@@ -356,7 +356,7 @@ export class EtcdConnection extends FailOver {
     return this.at(endpoint, InspectService.raft, { afterEvent, newestEntries }, options);
   }
 
-  /** Reads one node's recorded requests. Throws Unsupported for etcd and for nodes of earlier releases. */
+  /** Reads one node's recorded requests. Throws Unsupported for etcd. */
   recordedRequests(
     endpoint: string,
     request: RequestsRequest,

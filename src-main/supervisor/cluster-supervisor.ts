@@ -10,7 +10,6 @@ import { withPassword } from '#common/clusters/database-url.ts';
 import type { ClientHost } from '#contract/clusters/client-host.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import { isSecure, prepareCertificates, renewCertificates } from './certificates.ts';
-import { WHITELIST_FLAG } from './client-host.ts';
 import {
   type ClusterDefinition,
   checkDefinition,
@@ -158,12 +157,6 @@ export class ClusterSupervisor {
     return names.map(([name]) => name);
   }
 
-  /** Lists the running nodes that were started without a flag, as by an earlier release. */
-  runningWithout(flag: string): string[] {
-    const names = [...this.#members].filter(([, { node }]) => node.isRunningWithout(flag));
-    return names.map(([name]) => name);
-  }
-
   /** The setting applies to processes that are started later. */
   setAutoCompaction(autoCompaction: ClusterDefinition['autoCompaction']): Promise<void> {
     return this.#write({ ...this.#definition, autoCompaction });
@@ -184,9 +177,7 @@ export class ClusterSupervisor {
    * lacks. The caller starts them again.
    */
   async setClientHost(clientHost: ClientHost | undefined): Promise<void> {
-    // An earlier release starts the nodes without their client host.
-    const isApplied = clientHost === undefined || this.runningWithout(WHITELIST_FLAG).length === 0;
-    if (isApplied && isDeepStrictEqual(clientHost, this.#definition.clientHost)) return;
+    if (isDeepStrictEqual(clientHost, this.#definition.clientHost)) return;
     checkDefinition({ ...this.#definition, clientHost });
     await this.stop();
     await this.#write({ ...this.#definition, clientHost });

@@ -7,7 +7,7 @@ import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import { clientUrl, hasSecurePeers, type NodePaths, peerUrl } from './layout.ts';
 import { CORS_FLAG, newOrigin } from './server-identity.ts';
 
-export const LEASE_PAUSE_FLAG = '--experimental-lease-pause-file';
+const LEASE_PAUSE_FLAG = '--experimental-lease-pause-file';
 /** Matches a user's --cors unless it is empty or `*`, to which etcd lets nothing be added. */
 const ORIGIN_LIST = /^--cors=(?!\*?$)/;
 

@@ -150,10 +150,6 @@ export class NodeSupervisor {
     return this.#child !== null && storageFlagsIn(this.#command) !== wanted;
   }
 
-  isRunningWithout(flag: string): boolean {
-    return this.#child !== null && !this.#command.includes(flag);
-  }
-
   /** Checks the server on the client port for a new connection, and waits for a silent one until `signal` is aborted. */
   async checkServer(signal: AbortSignal): Promise<Server> {
     // Our node has its port from its report until its exit. After that, the cluster ID protects a connection.

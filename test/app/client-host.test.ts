@@ -1,5 +1,5 @@
 /** Uses local and test clusters from a network namespace behind a bridge. Docker itself is not run. */
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -170,20 +170,6 @@ describe.skipIf(!hasBridges || !has('etcdctl', 'curl'))(
       const again = await status(bridge, 'clusters start dev --client-host 127.0.0.1');
       expect(again.clientHost).toBeUndefined();
       expect(await host.output(...raftdeckLine('keys get --cluster dev /a'))).toBe('kept\n');
-    });
-
-    it('is admitted after an earlier release has started the nodes on 127.0.0.1', async () => {
-      const bridge = await Bridge.create();
-      await bridge.connect();
-      const option = `--client-host ${GATEWAY}`;
-      await status(bridge, `clusters create dev --nodes 1 --no-start ${option}`);
-      // An earlier release does not read this file.
-      const file = join(bridge.dir, 'data/clusters/dev/client-host.json');
-      renameSync(file, `${file}.hidden`);
-      await status(bridge, 'clusters start dev');
-      renameSync(`${file}.hidden`, file);
-      const { advertisedEndpoints } = await status(bridge, `clusters start dev ${option}`);
-      await expectFollowed(bridge.container, advertisedEndpoints);
     });
 
     it.skipIf(!has('python3-etcd'))(

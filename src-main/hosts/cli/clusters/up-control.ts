@@ -26,7 +26,7 @@ export async function serveUp(supervisor: ClusterSupervisor): Promise<() => Prom
   return () => rm(file, { force: true });
 }
 
-/** Returns undefined if no `raftdeck up` of this or a later release runs in the folder. */
+/** Returns undefined if no `raftdeck up` runs in the folder. */
 export async function callUp<Result>(
   folder: string,
   name: string,

@@ -6,7 +6,7 @@ export const MAX_LOG_EVENTS = 32;
 
 /**
  * Records refused votes and replaced entries, by observing Raft from outside. They are not among the `RaftEvents`,
- * because a refusal is updated when it repeats, and because earlier releases of the app do not know these kinds.
+ * because a refusal is updated when it repeats.
  */
 export class LogEvents {
   readonly #nowMs: () => number;

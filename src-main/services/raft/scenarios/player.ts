@@ -151,10 +151,6 @@ export class ScenarioPlayer implements StreamSource {
       throw failure('FailedPrecondition', featuresMessage('scenarioNeedsNodes', { n: members }));
     }
     if (!view.faultLab) throw unfit();
-    const needsLogs = this.#scenario.steps.some(({ until }) => until?.kind === 'refused');
-    if (needsLogs && view.logs === undefined) {
-      throw failure('Unsupported', featuresMessage('scenarioNeedsLogs'));
-    }
     await this.#stage.claimPrefix();
     const leader = leaderIn(view);
     const others = view.members.map(({ name }) => name).filter((name) => name !== leader?.name);

@@ -146,7 +146,7 @@ const LAYERS = {
     ['store-comparison/experiments', 'raft/scenarios'],
     ['clusters/(connections/|setup/)?*'],
     ['history/(net/)?*'],
-    ['diagnosis/*', 'diff/*'],
+    ['diagnosis/*', 'compare/*'],
     ['clients/*', 'kubernetes/*', 'watch/*'],
     ['clusters/secrets'],
     ['backups/*', 'database/*', 'keys/bulk', 'leases/*', 'raft/*', 'storage/(writes/)?*'],

@@ -10,10 +10,10 @@ import { LOCAL_CLUSTER_CALLS } from './clusters/local.ts';
 import { PROFILE_CALLS } from './clusters/profiles.ts';
 import { SECRET_CALLS } from './clusters/secrets.ts';
 import { SSH_CALLS } from './clusters/ssh.ts';
+import { COMPARE_CALLS } from './compare/compare.ts';
 import { DATABASE_CALLS } from './database/database.ts';
 import type { Calls, OutputOf } from './define.ts';
 import { DIAGNOSIS_CALLS } from './diagnosis/diagnosis.ts';
-import { DIFF_CALLS } from './diff/diff.ts';
 import { HISTORY_CALLS } from './history/history.ts';
 import { KEY_BULK_CALLS } from './keys/bulk.ts';
 import { DELETED_KEY_CALLS } from './keys/deleted.ts';
@@ -61,7 +61,7 @@ export const CALLS = {
   ...KEY_OPERATION_CALLS,
   ...KEY_TRANSFER_CALLS,
   ...DIAGNOSIS_CALLS,
-  ...DIFF_CALLS,
+  ...COMPARE_CALLS,
   ...HISTORY_CALLS,
   ...KUBERNETES_STORE_CALLS,
   ...CLIENT_CALLS,

@@ -7,9 +7,9 @@ import { CLUSTER_STREAMS } from './clusters/clusters.ts';
 import { KUBERNETES_STREAMS } from './clusters/kubernetes.ts';
 import { SECRET_STREAMS } from './clusters/secrets.ts';
 import { SSH_STREAMS } from './clusters/ssh.ts';
+import { COMPARE_STREAMS } from './compare/compare.ts';
 import { DATABASE_STREAMS } from './database/database.ts';
 import type { Calls, OutputOf } from './define.ts';
-import { DIFF_STREAMS } from './diff/diff.ts';
 import { HISTORY_STREAMS } from './history/history.ts';
 import { KEY_BULK_STREAMS } from './keys/bulk.ts';
 import { KEY_LIVE_STREAMS } from './keys/live.ts';
@@ -44,7 +44,7 @@ export const STREAMS = {
   ...KEY_BULK_STREAMS,
   ...KEY_OPERATION_STREAMS,
   ...KEY_TRANSFER_STREAMS,
-  ...DIFF_STREAMS,
+  ...COMPARE_STREAMS,
   ...HISTORY_STREAMS,
   ...WATCH_STREAMS,
   ...CLIENT_STREAMS,

@@ -2,11 +2,11 @@ import { fillTemplate, type MessageRef, type Templates } from '#base/message.ts'
 import { clientHostMessage } from './client-host.ts';
 import { clientsMessage } from './clients.ts';
 import { clustersMessage } from './clusters.ts';
+import { compareMessage } from './compare.ts';
 import { connectionStringMessage } from './connection-string.ts';
 import { databaseMessage } from './database.ts';
 import { deploymentMessage } from './deployments.ts';
 import { diagnosisMessage } from './diagnosis.ts';
-import { diffMessage } from './diff.ts';
 import { editsMessage } from './edits.ts';
 import { experimentsMessage } from './experiments.ts';
 import { exportsMessage } from './exports.ts';
@@ -45,7 +45,7 @@ export const TEMPLATES: Readonly<Record<string, Templates>> = {
   ...databaseMessage.templates,
   ...deploymentMessage.templates,
   ...diagnosisMessage.templates,
-  ...diffMessage.templates,
+  ...compareMessage.templates,
   ...historyMessage.templates,
   ...driverMessage.templates,
   ...editsMessage.templates,

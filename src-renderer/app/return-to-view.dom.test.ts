@@ -10,7 +10,7 @@ import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { fakeApp, renderInApp, settled } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
-import DiffView from '#views/diff/index.svelte';
+import DiffView from '#views/compare/index.svelte';
 import HistoryView from '#views/history/index.svelte';
 import LeasesView from '#views/leases/index.svelte';
 import { leaseChange, leaseList, leaseRow, withKey } from '#views/leases/testing/rows.ts';
@@ -115,8 +115,8 @@ const CASES: Case[] = [
       const progress = { id: `d${n}`, revisions: { left: 9, right: 9 }, read: 0, total: 0 };
       const counts = { left: 0, right: 0, changed: 0 };
       const rest = { counts, same: n, excluded: 0, isSameStore: true, isDone: true };
-      fake.lastStream('diff.compare').push({ ...progress, ...rest });
-      fake.lastCall('diff.page').resolve({ rows: [], rowCount: 0, keyCount: 0 });
+      fake.lastStream('compare.run').push({ ...progress, ...rest });
+      fake.lastCall('compare.page').resolve({ rows: [], rowCount: 0, keyCount: 0 });
     },
   },
 ];

@@ -25,7 +25,7 @@ export function numberedSections(cluster: ClusterSummary | null): string[] {
 /** Returns the requested view, or the closest view that this cluster supports. */
 export function viewOf(cluster: ClusterSummary | null, wanted: string): string {
   if (cluster === null || sectionsOf(cluster).includes(wanted)) return wanted;
-  if (wanted === 'history') return 'diff';
+  if (wanted === 'history') return 'compare';
   if (!can(cluster, 'overview')) return 'keys';
   if (wanted === 'raft') return can(cluster, 'database') ? 'database' : 'overview';
   if (wanted !== 'database') return 'overview';

@@ -1,4 +1,4 @@
-/** Passes a selection of keys and ranges to the diff view, as route parameters. */
+/** Passes a selection of keys and ranges to Compare, as route parameters. */
 import type { BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { displayBytes, fromHex } from './bytes.ts';
 

@@ -15,7 +15,10 @@ export interface ViewProps {
 }
 
 /** Saved routes and recent commands can contain these names of views. */
-const FORMER_NAMES = new Map([['notes', 'store-comparison']]);
+const FORMER_NAMES = new Map([
+  ['diff', 'compare'],
+  ['notes', 'store-comparison'],
+]);
 
 /** Returns the current name of a view whose name was read from stored data. */
 export function currentViewName(name: string): string {

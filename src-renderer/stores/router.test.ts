@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { formatRoute, parseRoute, Router } from './router.svelte.ts';
 
-const VIEWS = ['overview', 'keys', 'watch', 'history', 'diff', 'store-comparison'];
+const VIEWS = ['overview', 'keys', 'watch', 'history', 'compare', 'store-comparison'];
 
 class Host {
   location = { hash: '' };
@@ -123,6 +123,7 @@ describe('Router', () => {
 });
 
 it.each([
+  ['#/c/dev/diff?prefix=a&to=prod', '#/c/dev/compare?prefix=a&to=prod'],
   ['#/notes', '#/store-comparison'],
   ['#/c/dev/notes?topic=watch', '#/c/dev/store-comparison?topic=watch'],
 ])('opens the saved route %s as %s', (saved, current) => {

@@ -50,10 +50,10 @@ async function deleteExtraKeys(source: AccessInput, etcdAddress: string, prefix:
   };
   const left = await sideAt('source', source);
   const right = await sideAt('etcd', { endpoints: [etcdAddress] });
-  const { items } = client.open('diff.compare', { left, right });
+  const { items } = client.open('compare.run', { left, right });
   const { id, counts } = await until('the comparison', () => items.find((one) => one.isDone));
   expect(counts.right).toBe(1);
-  const { ends } = client.open('diff.apply', {
+  const { ends } = client.open('compare.apply', {
     clusterId: right.clusterId,
     id,
     to: 'right',

@@ -161,15 +161,15 @@ export async function addRemote(
 
 /** Opens a view and waits for its code to load, because its shortcuts do not work before that. */
 export async function goTo(page: Page, view: string): Promise<void> {
-  if (view === 'diff') {
+  if (view === 'compare') {
     // Compare is in the sidebar only while it is open.
     await page.getByTestId('open-palette').click();
-    await page.getByTestId('palette-view-diff').click();
+    await page.getByTestId('palette-view-compare').click();
   } else await page.getByTestId(`nav-${view}`).click();
   const isThere = `:has([data-testid=nav-${view}][aria-current]):not(:has(.view[aria-busy=true]))`;
   await page.locator(`body${isThere}`).waitFor();
   // A click must not land on a row of the previous visit.
-  if (view === 'history' || view === 'diff') {
+  if (view === 'history' || view === 'compare') {
     await page.getByTestId('view-updating').waitFor({ state: 'detached' });
   }
 }

@@ -215,11 +215,11 @@ test('a saved connection is offered read-only once, warns about writes and recov
   await show(`history?since=${revision - 1}`);
   await expect(id('history-entry')).toHaveCount(1);
   await id('history-compare-period').click();
-  await expect(id('diff-row')).toHaveCount(1);
+  await expect(id('compare-row')).toHaveCount(1);
   await expectManifest('migrate');
-  await id('diff-row').click();
+  await id('compare-row').click();
   await screenshots(page, 'kubernetes-diff');
-  await id('diff-apply-right').click();
+  await id('compare-apply-right').click();
   await expect(warning).toBeVisible();
   await page.keyboard.press('Escape');
 
@@ -232,7 +232,7 @@ test('a saved connection is offered read-only once, warns about writes and recov
     },
     readFileSync(snapshot, 'base64'),
   );
-  const liveUrl = page.url().replace(/\/diff.*/, '');
+  const liveUrl = page.url().replace(/\/compare.*/, '');
   await id('cluster-menu').dispatchEvent('drop', { dataTransfer });
   await expect(page).not.toHaveURL(new RegExp(liveUrl));
   await goTo(page, 'kubernetes');

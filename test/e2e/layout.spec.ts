@@ -187,13 +187,13 @@ test.describe('nothing is clipped in', inFull, () => {
   });
 
   test('Compare', async ({ page, company: _ }) => {
-    await goTo(page, 'diff');
-    await page.getByTestId('diff-left-prefix').fill(HOME);
-    await page.getByTestId('diff-right-prefix').fill(HOME.replace('production', 'staging'));
-    await page.getByTestId('diff-run').click();
-    await openRow(page, 'diff-row', 'circuit-breaker', 'diff-values');
-    await expect(page.getByTestId('diff-apply-left')).toHaveText('Apply all to production/…');
-    await expectReadable(page, 'diff-list');
+    await goTo(page, 'compare');
+    await page.getByTestId('compare-left-prefix').fill(HOME);
+    await page.getByTestId('compare-right-prefix').fill(HOME.replace('production', 'staging'));
+    await page.getByTestId('compare-run').click();
+    await openRow(page, 'compare-row', 'circuit-breaker', 'compare-values');
+    await expect(page.getByTestId('compare-apply-left')).toHaveText('Apply all to production/…');
+    await expectReadable(page, 'compare-list');
   });
 
   test('Kubernetes', ownApp, async ({ page, target: { nodes } }) => {

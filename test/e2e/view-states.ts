@@ -74,7 +74,7 @@ export const VIEW_STATES: Record<string, ViewState> = {
     routed: [type('history-prefix', 'item'), open('history-entry', 'history-detail')],
     kept: [open('history-run', 'history-entries'), scroll(id('history-entries'))],
   },
-  diff: { kept: [type('diff-left-prefix', '/unfinished')] },
+  compare: { kept: [type('compare-left-prefix', '/unfinished')] },
   kubernetes: {
     routed: [choose('tab', 'Largest'), type('kubernetes-filter', 's')],
     kept: [scroll('.view > .rows')],

@@ -44,12 +44,12 @@ test('first-start', ownApp, async ({ page }) => {
 });
 
 test('compare, import, backups and palette', ownApp, async ({ page, dataDir, company: _ }) => {
-  await goTo(page, 'diff');
-  await page.getByTestId('diff-left-prefix').fill('/config/staging/us-east-1/');
-  await page.getByTestId('diff-right-prefix').fill('/config/production/us-east-1/');
-  await page.getByTestId('diff-run').click();
-  await page.getByTestId('diff-row').filter({ hasText: 'logging.yaml' }).first().click();
-  await page.getByTestId('diff-values').waitFor();
+  await goTo(page, 'compare');
+  await page.getByTestId('compare-left-prefix').fill('/config/staging/us-east-1/');
+  await page.getByTestId('compare-right-prefix').fill('/config/production/us-east-1/');
+  await page.getByTestId('compare-run').click();
+  await page.getByTestId('compare-row').filter({ hasText: 'logging.yaml' }).first().click();
+  await page.getByTestId('compare-values').waitFor();
   await take(page, 'compare', 760);
 
   const file = join(dataDir, 'checkout.yaml');
@@ -110,8 +110,8 @@ test('snapshot', ownApp, async ({ page, dataDir, target, company: _ }) => {
   await page.getByTestId('snapshot-path').fill(file);
   await page.keyboard.press('Enter');
   await page.getByTestId('snapshot-gone').click();
-  await expect(page.getByTestId('diff-say')).toContainText('gone from dev');
-  await page.getByTestId('diff-row').filter({ hasText: 'logging.yaml' }).click();
+  await expect(page.getByTestId('compare-say')).toContainText('gone from dev');
+  await page.getByTestId('compare-row').filter({ hasText: 'logging.yaml' }).click();
   await take(page, 'snapshot', 720);
 });
 

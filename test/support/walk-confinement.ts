@@ -17,14 +17,14 @@ const PLACE =
  * because such a request can connect to an address, read the user's files or start a program.
  */
 const INSIDE_APP = [
-  /^(?:workspace|settings|keys|diff|history|clients|values|storeComparison|sample|scenarios|diagnosis)\./,
+  /^(?:workspace|settings|keys|compare|history|clients|values|storeComparison|sample|scenarios|diagnosis)\./,
   /^app\.(?:info|about|notices|commands|diagnostics|viewBroke|claimNotice)$/,
   /^clusters\.(?:list|follow|protected|undoData|checkStorageIds|pausedHolders|retry|setLook|arrange)$/,
   /^(?:secrets\.follow|ssh\.questions|kubernetes\.plugins|profiles\.get|profiles\.export|backups\.status)$/,
 ];
 const CHANGES_CLUSTERS =
   /^(?:clusters\.(?:start|createLocal|clone|rename|guard|setReadOnly|setDistinct)$|nodes\.|faults\.heal$)/;
-const CHANGES_KEYS = /^(?:keys|leases|diff|history)\./;
+const CHANGES_KEYS = /^(?:keys|leases|compare|history)\./;
 
 /** These settings contact the release server, leave nodes running after the app quits, and disable most shortcuts. */
 const REFUSED_SETTINGS = new Set(['tellNewVersion', 'quitClusters', 'singleKeys']);

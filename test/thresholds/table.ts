@@ -4,14 +4,14 @@
  * A page size, a timeout or a limit that only truncates a result does not belong here.
  *
  * To add a threshold:
- * 1. Wrap its condition: `if (crosses('diff: many differences', count > LIMIT))`, from `#base/threshold.ts`.
+ * 1. Wrap its condition: `if (crosses('compare: many differences', count > LIMIT))`, from `#base/threshold.ts`.
  * 2. Exceed it in a test, by data or by injecting a lower limit, and call `expectToCross` with its name there.
  * 3. Add its row here. `npm test` fails if the code, the table and the test disagree.
  */
 export const THRESHOLDS: Record<string, string> = {
   'bulk: lost write in a long history': 'src-main/services/keys/bulk/bulk-lost.server.test.ts',
-  'diff: large values': 'src-main/services/diff/diff.server.test.ts',
-  'diff: many differences': 'src-main/services/diff/differences.test.ts',
+  'compare: large values': 'src-main/services/compare/compare.server.test.ts',
+  'compare: many differences': 'src-main/services/compare/differences.test.ts',
   'history: distant revisions': 'src-main/services/history/revert.test.ts',
   'history: few deleted among many keys': 'src-main/services/history/net/net-page.test.ts',
   'history: long list of keys': 'src-main/services/history/net/net-page.test.ts',

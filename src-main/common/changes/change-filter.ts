@@ -1,5 +1,5 @@
 /** The filter of Watch, History and Compare. */
-import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { CompareSummary } from '#contract/compare/compare.ts';
 import type { ChangedValues } from '#contract/history/history.ts';
 import type { StoredValue } from '#contract/values/decoded.ts';
 import { type HiddenKeys, isHiddenSpan } from '../clients/spans.ts';
@@ -21,7 +21,7 @@ export interface FilterDecoder {
   needs(key: Uint8Array, value: Uint8Array): boolean;
   /** Returns for each value whether its readable text contains `text`, or null if that is unknown. */
   match(items: readonly StoredValue[], text: string): Promise<(boolean | null)[]>;
-  summarizeAll(changes: readonly Change[]): Promise<DiffSummary[]>;
+  summarizeAll(changes: readonly Change[]): Promise<CompareSummary[]>;
 }
 
 /** A value is null if it does not exist or is unknown. */
@@ -90,7 +90,7 @@ export class ChangeFilter {
   }
 
   /** Returns whether each word is in a key or the summary of a row whose values are not available. */
-  hasWords(keys: readonly Uint8Array[], summary: DiffSummary | null): boolean {
+  hasWords(keys: readonly Uint8Array[], summary: CompareSummary | null): boolean {
     return this.#words.every(
       (word) =>
         keys.some((key) => this.#isInKey(word, key)) ||

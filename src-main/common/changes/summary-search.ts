@@ -1,5 +1,5 @@
 /** Searches the summary that a row shows. It has texts that both values lack, such as `db.port: 1 → 2`. */
-import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { CompareSummary } from '#contract/compare/compare.ts';
 import { ByteSearch } from './byte-search.ts';
 
 /** The list positions and the punctuation that a summary puts between the texts of the values. */
@@ -19,7 +19,7 @@ export class SummarySearch extends ByteSearch {
     return this.#parts.every((part) => part.isIn(before) || part.isIn(after));
   }
 
-  isInSummary(summary: DiffSummary): boolean {
+  isInSummary(summary: CompareSummary): boolean {
     const changes = [summary, ...(summary.others ?? [])].map(({ left, right }) =>
       [left, right].filter((side) => side !== null).join(' → '),
     );

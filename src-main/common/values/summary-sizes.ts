@@ -1,14 +1,14 @@
 /** The part of a summary that needs no parser, so that the window's first script contains none. */
 
 import { equalBytes } from '#base/byte-order.ts';
-import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { CompareSummary } from '#contract/compare/compare.ts';
 import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
 
 /** Larger values get no summary, so that a page of the list stays fast. */
 export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
 /** The summary of values up to this size takes about a millisecond in the slowest format. */
 export const MAX_CHEAP_SUMMARY_BYTES = 2 * 1024;
-export const NO_SUMMARY: DiffSummary = { left: null, right: null, lines: 0 };
+export const NO_SUMMARY: CompareSummary = { left: null, right: null, lines: 0 };
 
 export function isTooLarge({ before, after }: ChangedValues): boolean {
   return Math.max(before?.length ?? 0, after?.length ?? 0) > MAX_SUMMARY_VALUE_BYTES;

@@ -8,7 +8,7 @@
  * The password masks only itself. `pool` needs no path, because no other field has that name. The time comes last,
  * because it changes with every write.
  */
-import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { CompareSummary } from '#contract/compare/compare.ts';
 import { type Comparison, findMask, findSensitiveName, isHiddenMember } from './field-masks.ts';
 import { formatPath, nameOfLine, shortenPath } from './field-names.ts';
 import { rankOf } from './object-fields.ts';
@@ -20,7 +20,7 @@ import { LINE_FIELD, readExactLines, readLines } from './tree/read-lines.ts';
 import { type Field, printNode } from './tree/tree.ts';
 
 const MAX_CHARS = 120;
-export const MASKED: DiffSummary = { ...NO_SUMMARY, isMasked: true };
+export const MASKED: CompareSummary = { ...NO_SUMMARY, isMasked: true };
 /** The widest row has no space for more changes after its first. */
 const MAX_OTHERS = 3;
 /** A longer common start of two values is left out, so that their difference fits into a column. */
@@ -40,14 +40,14 @@ export function summarizeTrees(
   trees: Trees,
   texts: Texts,
   options: TextOptions,
-): DiffSummary | null {
+): CompareSummary | null {
   // A complete Kubernetes object nearly always mentions a secret, so its text is not checked.
   const outer = { path: [], texts: options.kind === 'plain' ? texts : [] };
   return summarizeComparison({ ...options, trees, texts, outer });
 }
 
 /** Describes the lines of texts that have the same fields, but that a program may read differently. */
-export function summarizeLines(texts: Texts, options: TextOptions): DiffSummary | null {
+export function summarizeLines(texts: Texts, options: TextOptions): CompareSummary | null {
   const summarizeWith = (read: typeof readLines) => {
     const treeOf = (text: string): ValueTree => ({
       format: 'lines',
@@ -59,7 +59,7 @@ export function summarizeLines(texts: Texts, options: TextOptions): DiffSummary 
   return summarizeWith(readLines) ?? summarizeWith(readExactLines);
 }
 
-function summarizeComparison(sides: Omit<Comparison, 'differences'>): DiffSummary | null {
+function summarizeComparison(sides: Omit<Comparison, 'differences'>): CompareSummary | null {
   const { trees, kind, isSecret } = sides;
   const comparison = { ...sides, differences: listDifferences(...trees) };
   const ranked = comparison.differences.map((change) => {
@@ -94,7 +94,7 @@ function rankChange(change: Difference): number {
 }
 
 /** Only the left side names a field that both sides have. An item that has moved is named on both. */
-function describe(change: Difference, comparison: Comparison): DiffSummary {
+function describe(change: Difference, comparison: Comparison): CompareSummary {
   const { from, to, isMoved, isComment } = change;
   const { trees, kind, outer } = comparison;
   const field = (to ?? from) as Field;
@@ -145,7 +145,7 @@ function printSides(
   return [print(from), print(to), isQuoted];
 }
 
-function masked(names: readonly string[], { outer }: Comparison): DiffSummary {
+function masked(names: readonly string[], { outer }: Comparison): CompareSummary {
   if (names.length === 0) return MASKED;
   return { ...MASKED, lines: 1, maskedField: formatPath([...outer.path, ...names]) };
 }
@@ -155,7 +155,7 @@ function describeInnerText(
   { from, to }: Difference,
   { outer, isSecret }: Comparison,
   path: string[],
-): DiffSummary | null {
+): CompareSummary | null {
   const texts = [from?.node.value ?? '', to?.node.value ?? ''] as const;
   if (outer.path.length > 0 || !texts.every((text) => text.trimEnd().includes('\n'))) return null;
   // A text that is written in one line, as in JSON, is masked as one value.
@@ -182,7 +182,7 @@ function isTimestamp({ from, to }: Difference): boolean {
 }
 
 /** Describes texts that differ only in their final whitespace. */
-export function summarizeEnds(before: string, after: string): DiffSummary {
+export function summarizeEnds(before: string, after: string): CompareSummary {
   const content = before.trimEnd();
   const lastLine = content.slice(content.lastIndexOf('\n') + 1);
   const kept = [...lastLine.slice(-2 * MAX_COMMON_CHARS)]

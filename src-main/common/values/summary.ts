@@ -4,7 +4,7 @@
  */
 
 import { equalBytes } from '#base/byte-order.ts';
-import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { CompareSummary } from '#contract/compare/compare.ts';
 import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
 import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/decoded.ts';
 import { findWriter } from '../kubernetes/field-manager.ts';
@@ -29,8 +29,8 @@ import { findBrokenFormat, isSameForParsers } from './syntax.ts';
 import { readTrees, type ValueTree } from './tree/read.ts';
 import { unpackIfPossible } from './unpack.ts';
 
-const ENCRYPTED: DiffSummary = { ...NO_SUMMARY, isEncrypted: true };
-const REFORMATTED: DiffSummary = { ...NO_SUMMARY, isReformatted: true };
+const ENCRYPTED: CompareSummary = { ...NO_SUMMARY, isEncrypted: true };
+const REFORMATTED: CompareSummary = { ...NO_SUMMARY, isReformatted: true };
 
 export interface Decoder {
   decode(items: StoredValue[], options?: DecodeOptions): Promise<(DecodedValue | null)[]>;
@@ -100,7 +100,10 @@ function summarizeLarge(values: ChangedValues): ValueSummary {
   return { ...sizeSummaryOf(values), ...(hasEncrypted && ENCRYPTED) };
 }
 
-export async function summarize(left: Version | null, right: Version | null): Promise<DiffSummary> {
+export async function summarize(
+  left: Version | null,
+  right: Version | null,
+): Promise<CompareSummary> {
   return summarizeDecoded(left && (await decode(left)), right && (await decode(right)));
 }
 
@@ -110,7 +113,10 @@ async function decode({ key, value, decoder }: Version): Promise<DecodedVersion>
   return { key, value: content, stored: value, decoded };
 }
 
-function summarizeDecoded(left: DecodedVersion | null, right: DecodedVersion | null): DiffSummary {
+function summarizeDecoded(
+  left: DecodedVersion | null,
+  right: DecodedVersion | null,
+): CompareSummary {
   if (left === null) return right === null ? NO_SUMMARY : startOf(right, 'right');
   if (right === null) return startOf(left, 'left');
   if ([left, right].some(({ decoded }) => decoded?.format === 'encrypted')) return ENCRYPTED;
@@ -136,7 +142,7 @@ function summarizeContents(
   before: Content,
   after: Content,
   trees: readonly [ValueTree, ValueTree] | null,
-): DiffSummary {
+): CompareSummary {
   if (before.text === null || after.text === null) return NO_SUMMARY;
   const texts = [before.text, after.text] as const;
   const kind = before.kind === after.kind ? before.kind : 'plain';
@@ -167,7 +173,7 @@ function encodingOf({ value, stored, source }: Content): string {
   return `${packingOf(stored)} ${source === null ? 'binary' : text}`;
 }
 
-function startOf({ key, value, decoded }: DecodedVersion, side: 'left' | 'right'): DiffSummary {
+function startOf({ key, value, decoded }: DecodedVersion, side: 'left' | 'right'): CompareSummary {
   if (decoded?.format === 'encrypted') return { ...ENCRYPTED, [side]: cut(decoded.title) };
   const isObject = decoded?.format === 'kubernetes' && !decoded.isSensitive;
   const described = (isObject && notableFields(decoded.text ?? '')) || decoded?.title;

@@ -2,7 +2,7 @@
  * Judges two versions of a text as the parser of their own format would. `readTrees` cannot, because it uses the most
  * lenient reader that fits both: `{"up": true}` and `{'up': True}` are the same tree, but only the first is JSON.
  */
-import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { CompareSummary } from '#contract/compare/compare.ts';
 import { displayBytes } from '../escapes.ts';
 import { startsLikeSettings, type ValueTree } from './tree/read.ts';
 import { normalizeSettings, VARIABLE } from './tree/read-settings.ts';
@@ -32,7 +32,7 @@ export function findBrokenFormat(
   key: Uint8Array,
   sources: readonly [before: string, after: string | null],
   readAs: ValueTree['format'] | undefined,
-): DiffSummary['brokenFormat'] {
+): CompareSummary['brokenFormat'] {
   // A program that has accepted a byte order mark still does.
   const [before = '', after = '\0'] = sources.map((text) =>
     sources[0].startsWith(BOM) && text?.startsWith(BOM) ? text.slice(1) : (text ?? undefined),

@@ -1,7 +1,7 @@
 /** The changes to a cluster's keys, from the server's history and from the journals of this app's operations. */
 import { z } from 'zod';
+import type { CompareSummary } from '../compare/compare.ts';
 import { type Calls, gives } from '../define.ts';
-import type { DiffSummary } from '../diff/diff.ts';
 import { decodesKeys, inCluster, keyBytes, nonEmptyKey, revision, searchWords } from '../fields.ts';
 import { type BulkProgress, bulkId, stays, type UndoCheck } from '../keys/bulk.ts';
 import type { HistoryBounds } from '../keys/past.ts';
@@ -278,7 +278,7 @@ export interface KeyChange {
   revision: number;
 }
 
-export interface ValueSummary extends DiffSummary {
+export interface ValueSummary extends CompareSummary {
   /** The field manager that changed a Kubernetes object, if the object's own data proves it. */
   manager?: string;
   /** The sizes of the values that exist, the previous one first. */

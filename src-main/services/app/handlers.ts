@@ -4,9 +4,9 @@ import type { Cluster } from '../clusters/cluster.ts';
 import type { Connection } from '../clusters/cluster-set.ts';
 import { clusterHandlers } from '../clusters/handlers.ts';
 import { snapshotHandlers } from '../clusters/snapshot-handlers.ts';
+import { compareHandlers } from '../compare/handlers.ts';
 import { databaseHandlers } from '../database/handlers.ts';
 import { diagnosisHandlers } from '../diagnosis/handlers.ts';
-import { diffHandlers } from '../diff/handlers.ts';
 import { historyHandlers } from '../history/handlers.ts';
 import { bulkHandlers } from '../keys/bulk/handlers.ts';
 import { keyHandlers } from '../keys/handlers.ts';
@@ -50,7 +50,7 @@ export function createHandlers(services: Services): Handlers {
     snapshotHandlers(clusters.snapshots, services),
     databaseHandlers(cluster),
     diagnosisHandlers(cluster),
-    diffHandlers(cluster, connection),
+    compareHandlers(cluster, connection),
     historyHandlers(cluster),
     bulkHandlers(cluster, connection),
     keyHandlers(cluster, connection),

@@ -9,7 +9,7 @@ import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
-import { locate } from '../diff/scan.ts';
+import { locate } from '../compare/scan.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { failure } from '../shared/errors.ts';

@@ -14,7 +14,7 @@ const DECLARED: Calls = { ...CALLS, ...STREAMS };
  * files, or renew a lease on a stream, so the absence of a write to etcd proves nothing.
  */
 const FULLY_TRACKED =
-  /^(keys|users|diff|history)\.|^leases\.(grant|revoke)$|^storage\.(compact|defragment|disarm)$/;
+  /^(keys|users|compare|history)\.|^leases\.(grant|revoke)$|^storage\.(compact|defragment|disarm)$/;
 
 export class RequestOutcome {
   readonly #effect: Effect;

@@ -8,8 +8,8 @@ import { utf8Encode } from '#lib/bytes.ts';
 import { memoryStorage } from '#lib/text-storage.ts';
 import { type Rendered, renderInApp } from '#testing/app.ts';
 import type { FakeClient } from '#testing/fake-client.ts';
-import ApplyDialog from '#views/diff/ApplyDialog.svelte';
-import type { DiffModel } from '#views/diff/diff-model.svelte.ts';
+import ApplyDialog from '#views/compare/ApplyDialog.svelte';
+import type { CompareModel } from '#views/compare/compare-model.svelte.ts';
 import RevertDialog from '#views/history/revert/RevertDialog.svelte';
 import BulkDialog from '#views/keys/bulk/BulkDialog.svelte';
 import { BulkModel } from '#views/keys/bulk/bulk-model.svelte.ts';
@@ -199,12 +199,12 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
     },
   },
   {
-    file: 'views/diff/ApplyDialog.svelte',
-    request: 'diff.apply',
+    file: 'views/compare/ApplyDialog.svelte',
+    request: 'compare.apply',
     report: 'Applying the differences in dev',
     submit(fake) {
       const none = { keys: 0, leased: 0, sample: [] };
-      fake.answer('diff.preview', () => ({
+      fake.answer('compare.preview', () => ({
         left: none,
         right: none,
         changed: { ...none, keys: 1 },
@@ -215,7 +215,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
       const dialog = renderInApp(ApplyDialog, {
         ...common,
         client: fake.client,
-        model: { result, error: null } as unknown as DiffModel,
+        model: { result, error: null } as unknown as CompareModel,
         verb: 'apply',
         wording: {
           verb: 'apply',

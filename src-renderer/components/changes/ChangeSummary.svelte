@@ -1,6 +1,6 @@
 <!-- One line about a change, such as "level: info → debug and 1 more". -->
 <script lang="ts">
-import type { DiffSummary, SideName } from '#contract/diff/diff.ts';
+import type { CompareSummary, SideName } from '#contract/compare/compare.ts';
 import type { ValueSummary } from '#contract/history/history.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
@@ -10,7 +10,7 @@ import ExactText from '../ExactText.svelte';
 import { valueMessages } from '../values/messages.ts';
 
 interface Props {
-  summary: DiffSummary | ValueSummary;
+  summary: CompareSummary | ValueSummary;
   /** The key exists on both sides. */
   isChanged: boolean;
   /** Shown if the summary has neither text nor sizes. */
@@ -46,7 +46,7 @@ const writer = $derived(
 /** The further changes that fit without cutting any text. */
 const others = $derived.by(() => {
   if (sides !== undefined || summary.others === undefined) return [];
-  const measure = (one: Pick<DiffSummary, 'left' | 'right'>) =>
+  const measure = (one: Pick<CompareSummary, 'left' | 'right'>) =>
     namePx(textCellsOf(displayText((one.left ?? '') + (one.right ?? '')))) + JOINERS_PX;
   const first = maskedField ? { left: `${maskedField}: `, right: withoutText } : summary;
   let usedPx = measure(first) + namePx(textCellsOf(warning + writer));

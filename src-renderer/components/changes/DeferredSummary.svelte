@@ -1,11 +1,11 @@
 <!-- Requests the summary of a changed key when its row is scrolled into view. -->
 <script lang="ts" generics="Item">
-import type { DiffSummary, SideName } from '#contract/diff/diff.ts';
+import type { CompareSummary, SideName } from '#contract/compare/compare.ts';
 import type { RowRequests } from '../values/row-requests.ts';
 import ChangeSummary from './ChangeSummary.svelte';
 
 interface Props {
-  requests: Pick<RowRequests<Item, DiffSummary>, 'add'>;
+  requests: Pick<RowRequests<Item, CompareSummary>, 'add'>;
   item: Item;
   /** See ChangeSummary. */
   fallback?: string;
@@ -14,7 +14,7 @@ interface Props {
 
 const { requests, item, fallback = '', sides }: Props = $props();
 
-let received = $state.raw<{ from: object; item: Item; summary: DiffSummary } | null>(null);
+let received = $state.raw<{ from: object; item: Item; summary: CompareSummary } | null>(null);
 
 function requestWhileVisible(element: HTMLElement): () => void {
   const of = { from: requests, item };

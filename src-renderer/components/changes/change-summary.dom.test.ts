@@ -1,6 +1,6 @@
 import { flushSync } from 'svelte';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { CompareSummary } from '#contract/compare/compare.ts';
 
 import { renderInApp } from '#testing/app.ts';
 import ChangeSummary from './ChangeSummary.svelte';
@@ -41,8 +41,8 @@ test('a deferred summary is requested only while its row is visible', () => {
   }
   vi.stubGlobal('IntersectionObserver', Observer);
   onTestFinished(() => void vi.unstubAllGlobals());
-  const waiting = new Set<(summary: DiffSummary) => void>();
-  const add = (_: unknown, deliver: (summary: DiffSummary) => void) => {
+  const waiting = new Set<(summary: CompareSummary) => void>();
+  const add = (_: unknown, deliver: (summary: CompareSummary) => void) => {
     waiting.add(deliver);
     return () => void waiting.delete(deliver);
   };

@@ -172,7 +172,7 @@ function show(one: Hidden): void {
 
 function compare(): void {
   app.navigate(
-    'diff',
+    'compare',
     comparable === null ? prefixParams(query) : compareParams(query, cluster.id, comparable),
   );
 }

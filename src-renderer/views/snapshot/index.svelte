@@ -57,7 +57,7 @@ const info = $derived(cluster.snapshot);
           <h2 id="snapshot-recover">{w('recover')}</h2>
           <p class="dim">{w('recoverText')}</p>
           <div class="ways">
-            <Button variant="primary" testid="snapshot-gone" onclick={() => app.navigate('diff', {})}>
+            <Button variant="primary" testid="snapshot-gone" onclick={() => app.navigate('compare', {})}>
               {w('gone')}
             </Button>
             <Button onclick={() => app.navigate('keys')}>{w('browse')}</Button>

@@ -79,8 +79,8 @@ async function showWhatIsGone(page: Page, file: string, clusterId: string | null
 }
 
 async function restoreAll(page: Page, name: string): Promise<void> {
-  await expect(page.getByTestId('diff-say')).toContainText(`1 key is gone from ${name} `);
-  await page.getByTestId('diff-apply-right').click();
+  await expect(page.getByTestId('compare-say')).toContainText(`1 key is gone from ${name} `);
+  await page.getByTestId('compare-apply-right').click();
   await expect(page.getByTestId('dialog-cluster')).toHaveText(name);
   await expect(page.getByTestId('apply-run')).toHaveText('Restore 1 key');
   await expect(page.getByTestId('apply-other-origin')).toHaveCount(0);
@@ -233,10 +233,10 @@ test(
 
     await showWhatIsGone(page, file, 'dev');
     const warning = `This snapshot came from ${name}, not from dev.`;
-    await expect(page.getByTestId('diff-notice')).toHaveText(warning);
-    await page.getByTestId('diff-row').click();
-    await screenshots(page, 'diff-other-origin');
-    await page.getByTestId('diff-apply-right').click();
+    await expect(page.getByTestId('compare-notice')).toHaveText(warning);
+    await page.getByTestId('compare-row').click();
+    await screenshots(page, 'compare-other-origin');
+    await page.getByTestId('compare-apply-right').click();
     await expect(page.getByTestId('apply-other-origin')).toHaveText(warning);
     await screenshots(page, 'apply-other-origin');
     expect(await keysOf(target.client)).toEqual({ [LOG_LEVEL]: 'dev' });
@@ -262,10 +262,10 @@ test(
       copyFileSync(file, renamed);
 
       await showWhatIsGone(page, renamed, null);
-      await expect(page.getByTestId('diff-choose-origin')).toBeVisible();
-      await expect(page.getByTestId('diff-right-cluster')).toHaveValue('');
-      await expect(page.getByTestId('diff-run')).toBeDisabled();
-      await screenshots(page, 'diff-choose-origin');
+      await expect(page.getByTestId('compare-choose-origin')).toBeVisible();
+      await expect(page.getByTestId('compare-right-cluster')).toHaveValue('');
+      await expect(page.getByTestId('compare-run')).toBeDisabled();
+      await screenshots(page, 'compare-choose-origin');
 
       for (const [path, from] of [
         [renamed, name],
@@ -317,7 +317,7 @@ test(
     await expect(page.getByTestId('copy-cluster')).toHaveValue('');
     await expect(page.getByTestId('dialog-cluster')).toHaveCount(0);
     await expect(page.getByTestId('apply-run')).toBeDisabled();
-    await screenshots(page, 'diff-copy-empty');
+    await screenshots(page, 'compare-copy-empty');
     await page.getByTestId('copy-cluster').selectOption('payments-staging');
     await expect(page.getByTestId('apply-run')).toHaveText('Copy 2 keys');
     await page.getByTestId('apply-run').click();

@@ -81,7 +81,7 @@ async function visitEveryView(page: Page, member: TestMember, asRoot: string[]):
   };
   await stayIdle();
   const connected = await readTraces(member);
-  for (const view of [...(await sidebarViews(page)), 'diff']) {
+  for (const view of [...(await sidebarViews(page)), 'compare']) {
     await goTo(page, view);
     await expectQuiet(view);
   }

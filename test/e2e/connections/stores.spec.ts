@@ -45,8 +45,8 @@ test('browses ZooKeeper, and copies it to etcd', inFull, async ({ page, target }
       '/shop/db': '{"port":5432}',
     });
     await page.getByTestId('apply-close').click();
-    await expect(page.getByTestId('diff-say')).toHaveText('1 key differs, 4 equal');
-    await page.getByTestId('diff-row').click();
+    await expect(page.getByTestId('compare-say')).toHaveText('1 key differs, 4 equal');
+    await page.getByTestId('compare-row').click();
     await screenshots(page, 'zookeeper-compare');
     await page.getByRole('button', { name: /^Apply all/ }).click();
     await expect(page.getByTestId('obstacle-unreadable')).toContainText('1 unreadable subtree');

@@ -52,7 +52,7 @@ export async function recover(
   if (drill.comparesFirst && (await id('history-more').isVisible())) {
     await id('history-more').click();
     await id('menu-compare-since').click();
-    await expect(id('diff-row').first(), 'Compare lists the accident').toBeVisible();
+    await expect(id('compare-row').first(), 'Compare lists the accident').toBeVisible();
     return recover(page, clusterId, { ...drill, comparesFirst: false }, log);
   }
   // Releases before 0.10.0 have no selection, and only restore the folder of a folded row.
@@ -93,7 +93,7 @@ async function restoreFolder(
   const id = (name: string) => page.getByTestId(name);
   const hadNeighbours = await id('history-run-earlier').isVisible();
   await id('history-restore-folder').click();
-  await id('diff-apply-right').click();
+  await id('compare-apply-right').click();
   await id('apply-sample').waitFor();
   await id('apply-run').click();
   await id('apply-outcome').waitFor();

@@ -90,11 +90,11 @@ test('History and Compare name a broken value and a masked field, and find a rem
   await entries.filter({ hasText: 'DB_PASSWORD' }).first().click();
   await page.getByTestId('history-more').click();
   await page.getByTestId('menu-compare-since').click();
-  await expect(page.getByTestId('diff-row')).toContainText([
+  await expect(page.getByTestId('compare-row')).toContainText([
     /DB_PASSWORD:\s*masked/,
     ...rows.slice(1),
   ]);
-  await screenshots(page, 'diff-broken-and-masked');
+  await screenshots(page, 'compare-broken-and-masked');
 });
 
 test('the review names the edited route, and keeps its confirmation beside other routes', async ({

@@ -67,7 +67,7 @@ test('History folds a script into one row, and reverts all but one of its change
   await expect(rows).toHaveText([/currency/, /eu-west\/.*at least 99 keys changed/s]);
   await rows.first().click();
   await id('history-restore-folder').click();
-  await expect(id('diff-row')).toHaveText([/currency/]);
+  await expect(id('compare-row')).toHaveText([/currency/]);
 
   await goTo(page, 'history');
   await rows.nth(1).click();
@@ -91,7 +91,7 @@ test('History folds a script into one row, and reverts all but one of its change
 
   await rows.filter({ has: id('history-run') }).click();
   await id('history-restore-folder').click();
-  await id('diff-apply-right').click();
+  await id('compare-apply-right').click();
   await id('apply-run').click();
   await expect(id('apply-outcome')).toContainText('1 key');
   expect(await client.local('/shops/')).toEqual(stored.set('/shops/settings/currency', 'EUR'));

@@ -3,9 +3,9 @@
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { shownName } from '#common/escapes.ts';
-import type { DiffRows, SideName } from '#contract/diff/diff.ts';
-import type { DiffKind } from '#contract/diff/kinds.ts';
-import { type Difference, kindOf, locateSides, mergeScans } from '#services/diff/merge.ts';
+import type { CompareRows, SideName } from '#contract/compare/compare.ts';
+import type { CompareKind } from '#contract/compare/kinds.ts';
+import { type Difference, kindOf, locateSides, mergeScans } from '#services/compare/merge.ts';
 import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output, printError, UsageError } from '../output/output.ts';
@@ -27,8 +27,8 @@ import { jsonLine } from './read.ts';
 const EXIT_DIFFERENT = 1;
 const EXIT_TROUBLE = 2;
 
-const SIGNS: Readonly<Record<DiffKind, string>> = { left: '-', right: '+', changed: '~' };
-const CHANGES: Readonly<Record<DiffKind, string>> = {
+const SIGNS: Readonly<Record<CompareKind, string>> = { left: '-', right: '+', changed: '~' };
+const CHANGES: Readonly<Record<CompareKind, string>> = {
   left: 'deleted',
   right: 'added',
   changed: 'changed',
@@ -42,7 +42,7 @@ export interface DiffFlags extends SecondClusterFlags, EscapeOptions {
   json?: true;
 }
 
-type Row = DiffRows['rows'][number];
+type Row = CompareRows['rows'][number];
 type Sides = Record<SideName, { target: Target; prefix: Uint8Array; revision: number }>;
 
 export async function diffKeys(
@@ -72,7 +72,7 @@ export async function diffKeys(
 async function printDifferences(sides: Sides, flags: DiffFlags, output: Output): Promise<number> {
   const now = await locateSides((side) => {
     const { target, prefix } = sides[side];
-    return target.client.call('diff.locate', { clusterId: target.clusterId, prefix });
+    return target.client.call('compare.locate', { clusterId: target.clusterId, prefix });
   });
   const revisionOf = (side: SideName) => {
     const [{ revision }, newest] = [sides[side], now[side].revision];
@@ -168,7 +168,7 @@ function sideNames(
 }
 
 function summaryOf(
-  counts: Record<DiffKind | 'leased' | 'same' | 'excluded', number>,
+  counts: Record<CompareKind | 'leased' | 'same' | 'excluded', number>,
   names: Record<SideName, string> | null,
   revisions: Record<SideName, number> | null,
   { skipLeased }: DiffFlags,

@@ -33,7 +33,7 @@ interface Range {
 export async function prepareStore(target: Target): Promise<void> {
   const { client, clusterId, product } = target;
   // After this call, a running app does not reuse a listing that it made for browsing.
-  await client.call('diff.locate', { clusterId, prefix: new Uint8Array() });
+  await client.call('compare.locate', { clusterId, prefix: new Uint8Array() });
   if (product !== 'consul') return;
   const checked = new Set<string>();
   client.beforeRequest = async (name, input) => {
@@ -73,8 +73,8 @@ function namesIn(name: CallName | StreamName, input: unknown): Name[] {
     case 'keys.search':
       return prefixesOf([input as Range]);
     case 'keys.export':
-    case 'diff.obstacles':
-    case 'diff.rows':
+    case 'compare.obstacles':
+    case 'compare.rows':
       return namesOfScope((input as { scope: BulkScope }).scope);
     default:
       return [];

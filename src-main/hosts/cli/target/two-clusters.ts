@@ -1,6 +1,6 @@
 /** Connects a command to a second cluster, which the --to-… flags name, and reads keys from either. */
 import { PassThrough } from 'node:stream';
-import type { DiffRows } from '#contract/diff/diff.ts';
+import type { CompareRows } from '#contract/compare/compare.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { type Output, UsageError } from '../output/output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
@@ -94,15 +94,15 @@ export function readRows(
   scope: BulkScope,
   revision: number,
   onPartial?: () => void,
-): AsyncIterableIterator<DiffRows> {
+): AsyncIterableIterator<CompareRows> {
   const pages = new PassThrough({ objectMode: true, highWaterMark: 1 });
-  const take = (page: DiffRows): Promise<boolean> => {
+  const take = (page: CompareRows): Promise<boolean> => {
     if (page.isPartial) onPartial?.();
     return new Promise((resolve) => pages.write(page, (error) => resolve(error != null)));
   };
   // The reader receives the error through the iterator, which may not have started yet.
   pages.on('error', () => {});
-  client.follow('diff.rows', { clusterId, scope, revision }, take).then(
+  client.follow('compare.rows', { clusterId, scope, revision }, take).then(
     () => pages.end(),
     (error: Error) => pages.destroy(error),
   );

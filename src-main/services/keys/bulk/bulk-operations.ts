@@ -15,7 +15,7 @@ import type {
 import type { KeyOperation, SkippedKey } from '#contract/keys/operations.ts';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import type { StreamParsed } from '#contract/streams.ts';
-import { diffMessage } from '#messages/diff.ts';
+import { compareMessage } from '#messages/compare.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { pausable } from '../../session/pausable.ts';
@@ -172,7 +172,7 @@ export class BulkOperations implements Disposable {
     return this.#start(sink, stays, (role) =>
       this.imports.withScratchFile(async (path) => {
         const count = await stageChanges(path, role.checked(changes));
-        if (count === 0) throw failure('FailedPrecondition', diffMessage('nothingSelected'));
+        if (count === 0) throw failure('FailedPrecondition', compareMessage('nothingSelected'));
         return this.#create({ kind: 'apply', count, ...work }, await firstChangedKey(path), path);
       }),
     );

@@ -150,12 +150,12 @@ function browse(): void {
 }
 
 function showAllKeys(): void {
-  app.navigate('diff', compareParams(model.query, cluster.id, before, revision));
+  app.navigate('compare', compareParams(model.query, cluster.id, before, revision));
 }
 
 function compareWithNow(prefix: string | null): void {
   const query = queryOf(prefix === null ? prefixParams(model.query) : { prefix });
-  app.navigate('diff', compareParams(query, cluster.id, before));
+  app.navigate('compare', compareParams(query, cluster.id, before));
 }
 
 function menuItems(): MenuItem[] {

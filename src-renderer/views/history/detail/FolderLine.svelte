@@ -22,7 +22,7 @@ const w = useMessages(historyMessages);
 const isWritable = $derived(can(cluster, 'write'));
 
 function compare(): void {
-  app.navigate('diff', compareParams(queryOf({ prefix: folder }), cluster.id, revision));
+  app.navigate('compare', compareParams(queryOf({ prefix: folder }), cluster.id, revision));
 }
 </script>
 

@@ -64,7 +64,7 @@ const compare: MenuItem = $derived({
   icon: 'diff',
   run: () => {
     const revision = browser.past === null ? {} : { rev: String(browser.past) };
-    app.navigate('diff', {
+    app.navigate('compare', {
       prefix: displayBytes(browser.search.typed().prefix),
       ...revision,
     });

@@ -19,7 +19,10 @@ export function copyToCluster(app: AppContext, { browser }: KeysModel, scope: Bu
   if (browser.selection.matchesIn(scope).hasMore) {
     app.toasts.failed(w('scopeShown', { n: browser.results.scan.hits.length }));
   }
-  app.navigate('diff', browser.past === null ? params : { ...params, rev: String(browser.past) });
+  app.navigate(
+    'compare',
+    browser.past === null ? params : { ...params, rev: String(browser.past) },
+  );
 }
 
 function copyParams(scope: BulkScope): Record<string, string> {

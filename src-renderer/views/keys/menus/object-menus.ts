@@ -171,7 +171,7 @@ export function useObjectMenus(model: KeysModel, { cluster, refusal }: MenuHost)
         id: `${owner}-compare`,
         label: w('compare'),
         icon: 'diff',
-        run: () => app.navigate('diff', { prefix, ...revision }),
+        run: () => app.navigate('compare', { prefix, ...revision }),
       },
     ];
   }

@@ -2,7 +2,7 @@ import type { StreamHandlers } from '#api/client.ts';
 import { NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import { type ChangePhase, ChangeRun } from '#components/operations/change-run.svelte.ts';
 import { RowRequests } from '#components/values/row-requests.ts';
-import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { CompareSummary } from '#contract/compare/compare.ts';
 import type { ChangedValues } from '#contract/history/history.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
@@ -36,7 +36,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   #generation = 0;
 
   /** Loads the summaries of the visible rows of the preview. */
-  readonly summaries = new RowRequests<Uint8Array, DiffSummary>(
+  readonly summaries = new RowRequests<Uint8Array, CompareSummary>(
     async (keys) => {
       const input = { clusterId: this.clusterId, id: this.#id, keys };
       return (await this.client.call('keys.importSummaries', input)).map(

@@ -1,7 +1,7 @@
 /** The bulk operations. Each is previewed and then run, as in its dialog or command. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DIFF_KINDS } from '#contract/diff/kinds.ts';
+import { COMPARE_KINDS } from '#contract/compare/kinds.ts';
 import type { BulkAction } from '#contract/keys/bulk.ts';
 import { type State, toState } from '../oracles/history.ts';
 import type { Step } from '../oracles/writes.ts';
@@ -77,18 +77,18 @@ export async function applyDifferences(scene: Scene): Promise<void> {
   const [sources, targets] = [nameKeys(scene, 'a'), nameKeys(scene, 'b')];
   await createKeys(scene, [...sources, ...chooseExisting(scene, targets)]);
   const toSide = (folder: string) => ({ clusterId, prefix: Buffer.from(prefix + folder) });
-  const kinds = [...DIFF_KINDS];
+  const kinds = [...COMPARE_KINDS];
   const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], keys: [] };
   const apply = async (id: string): Promise<Outcome> => {
     const input = { id, to: 'right', selection, kinds, skipsLeased: false } as const;
-    return toOutcome(await scene.collect('diff.apply', input));
+    return toOutcome(await scene.collect('compare.apply', input));
   };
   // The comparison exists only while its stream is open.
   const start = (): Promise<Outcome> =>
     new Promise((resolve) => {
       let isApplying = false;
       const close = lane.session.open(
-        'diff.compare',
+        'compare.run',
         { left: toSide('a/'), right: toSide('b/') },
         ({ id, isDone }) => {
           isApplying = isDone;

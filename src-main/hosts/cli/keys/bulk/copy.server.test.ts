@@ -1,7 +1,7 @@
 /** Runs one table of cases through every way to copy keys. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { DiffKind } from '#contract/diff/kinds.ts';
+import type { CompareKind } from '#contract/compare/kinds.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
@@ -78,17 +78,17 @@ describe.runIf(hasEtcd)('a copy', () => {
       left: { clusterId, prefix: bytes(prefix), revision },
       right: { clusterId, prefix: bytes('/c/') },
     };
-    const kinds: DiffKind[] = flags.includes('--overwrite') ? ['left', 'changed'] : ['left'];
+    const kinds: CompareKind[] = flags.includes('--overwrite') ? ['left', 'changed'] : ['left'];
     const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], keys: [] };
     const leases = {
       skipsLeased: flags.includes('--skip-leased'),
       keepsLeases: flags.includes('--keep-leases') || undefined,
     };
-    await app.client.follow('diff.compare', sides, async ({ id, isDone }) => {
+    await app.client.follow('compare.run', sides, async ({ id, isDone }) => {
       if (!isDone) return false;
       await app.client
         .follow(
-          'diff.apply',
+          'compare.apply',
           { clusterId, id, to: 'right', kinds, selection, ...leases },
           () => false,
         )

@@ -1,6 +1,6 @@
 /** Prints what a copy from ZooKeeper or Consul cannot carry over. */
 import { PRODUCT_NAMES, type StoreProduct } from '#contract/clusters/store-address.ts';
-import { OBSTACLE_KINDS, type ObstacleKind, type Obstacles } from '#contract/diff/obstacles.ts';
+import { OBSTACLE_KINDS, type ObstacleKind, type Obstacles } from '#contract/compare/obstacles.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import type { Output } from '../../output/output.ts';
@@ -36,7 +36,7 @@ export async function reportObstacles(
 ): Promise<Obstacles['found']> {
   const status = new StatusLine(output);
   let found: Obstacles['found'] = {};
-  await client.follow('diff.obstacles', { clusterId, scope }, (item) => {
+  await client.follow('compare.obstacles', { clusterId, scope }, (item) => {
     ({ found } = item);
     status.show('Checking', item.scanned, item.total);
     return false;

@@ -1,7 +1,7 @@
 /** Formats an entry of the history as lines of `keys changes`. `piped-lines.ts` reads such a line again. */
 import { displayText } from '#common/escapes.ts';
 import { formatSize } from '#common/sizes.ts';
-import type { DiffSummary } from '#contract/diff/diff.ts';
+import type { CompareSummary } from '#contract/compare/compare.ts';
 import {
   type ChangeKind,
   type HistoryEntry,
@@ -97,7 +97,7 @@ export function entryJson(entry: ListedEntry): string {
 export function summaryText(summary: ValueSummary): string {
   const { left, right, lines, others = [], manager, sizesBytes, brokenFormat } = summary;
   const isChanged = sizesBytes.length > 1;
-  const describe = (one: Pick<DiffSummary, 'left' | 'right'>): string => {
+  const describe = (one: Pick<CompareSummary, 'left' | 'right'>): string => {
     if (one.left !== null && one.right !== null) return `${one.left} -> ${one.right}`;
     const sign = one.left === null ? '+ ' : '- ';
     return (isChanged ? sign : '') + (one.left ?? one.right);

@@ -1,0 +1,310 @@
+/** One open comparison: it scans both sides once, and then serves pages, values and the changes to apply. */
+
+import { randomUUID } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
+import { equalBytes } from '#base/bytes.ts';
+import { CodedError } from '#base/errors.ts';
+import { MAX_CHEAP_SUMMARY_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
+import type {
+  CompareEntry,
+  CompareFilter,
+  ComparePage,
+  ComparePreview,
+  CompareProgress,
+  CompareSelection,
+  CompareSide,
+  CompareSummary,
+  CompareVersion,
+  SelectionStep,
+  SideName,
+  StorePosition,
+} from '#contract/compare/compare.ts';
+import type { StreamParsed } from '#contract/streams.ts';
+import { compareMessage } from '#messages/compare.ts';
+import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
+import { copyChange, keepsLeaseOf } from '../keys/bulk/copy-plan.ts';
+import type { BulkChange } from '../keys/bulk-change.ts';
+import { failure } from '../shared/errors.ts';
+import type { ValueDecoder } from '../values/value-decoder.ts';
+import {
+  Differences,
+  isLeased,
+  otherSide,
+  type StoredDifference,
+  type StoredVersion,
+} from './differences.ts';
+import { GroupedRows } from './grouped-rows.ts';
+import { kindOf, locateSides } from './merge.ts';
+import { type Extent, locate, type ScanPlan, type ScanSide, scanDifferences } from './scan.ts';
+
+/** A scan of current revisions starts again this many times if a compaction overtakes it. One at a chosen revision fails. */
+const MAX_RESTARTS = 2;
+
+export interface ComparedSide extends CompareSide {
+  etcd: PlanEtcd;
+  values: ValueDecoder;
+  /** The name of the cluster. */
+  name: string;
+  /** If the side is a snapshot, the likely ID of the cluster that it was taken of. */
+  snapshotOf?: string | undefined;
+}
+
+type Applied = Pick<
+  StreamParsed<'compare.apply'>,
+  'to' | 'selection' | 'kinds' | 'skipsLeased' | 'skipsTerminating' | 'keepsLeases'
+>;
+
+export class Comparison {
+  readonly id = randomUUID();
+  readonly sides: Record<SideName, ComparedSide>;
+  readonly #extent: Extent;
+  readonly #closed = new AbortController();
+  #result: { differences: Differences; positions: Record<SideName, StorePosition> } | null = null;
+  #ownPast: SideName | undefined;
+  /** The rows for the most recent filter. */
+  #listed: { filter: string; rows: Promise<GroupedRows>; controller: AbortController } | null =
+    null;
+
+  constructor(sides: Record<SideName, ComparedSide>, extent: Extent) {
+    this.sides = sides;
+    this.#extent = extent;
+  }
+
+  /** Throws Compacted, InvalidArgument for a future revision, and connection errors. */
+  async run(report: (progress: CompareProgress) => void): Promise<void> {
+    const isCurrent = this.sides.left.revision === 0 && this.sides.right.revision === 0;
+    for (let restarts = 0; ; restarts++) {
+      try {
+        return await this.#scan(report);
+      } catch (error) {
+        const isCompacted = error instanceof CodedError && error.code === 'Compacted';
+        if (!isCompacted || !isCurrent || restarts === MAX_RESTARTS) throw error;
+      }
+    }
+  }
+
+  async page(
+    filter: CompareFilter,
+    page: number,
+    earlier: SelectionStep[] = [],
+  ): Promise<ComparePage> {
+    const grouped = await this.#grouped(filter, earlier);
+    const rows: ComparePage['rows'] = [];
+    for (const row of await grouped.page(page)) {
+      if ('kind' in row) rows.push(row);
+      else
+        rows.push({
+          ...(await this.#entryOf(row)),
+          ...(row.isLone && { isLone: true }),
+          ...(row.isSelected && { isSelected: true }),
+        });
+    }
+    return { rows, rowCount: grouped.length, keyCount: grouped.keyCount };
+  }
+
+  async summaries(indexes: readonly number[]): Promise<CompareSummary[]> {
+    const { differences } = this.#finished;
+    const summaries: CompareSummary[] = [];
+    for (const index of indexes) {
+      const difference = await differences.at(index);
+      if (difference === undefined) throw comparisonClosed();
+      summaries.push(await differences.summaryOf(difference, 'left'));
+      await setImmediate();
+    }
+    return summaries;
+  }
+
+  async values(index: number): Promise<Record<SideName, Uint8Array | null>> {
+    const { differences } = this.#finished;
+    const difference = await differences.at(index);
+    if (difference === undefined) throw comparisonClosed();
+    const { left, right } = difference;
+    return {
+      left: left && (await differences.valueOf(left)),
+      right: right && (await differences.valueOf(right)),
+    };
+  }
+
+  preview(
+    selection: CompareSelection,
+    limit: number,
+    signal: AbortSignal,
+    to?: SideName,
+    skipsTerminating = false,
+  ): Promise<ComparePreview> {
+    const either = AbortSignal.any([signal, this.#closed.signal]);
+    return this.#finished.differences.preview(selection, limit, either, to, skipsTerminating);
+  }
+
+  /** Returns the revision at which a side was read. Throws FailedPrecondition if its cluster was replaced since. */
+  async confirmedRevision(side: SideName): Promise<number> {
+    const { etcd, prefix, name } = this.sides[side];
+    const then = this.#finished.positions[side];
+    const now = await locate(etcd, prefix, this.#closed.signal);
+    if (now.etcdId === then.etcdId && now.revision >= then.revision) return then.revision;
+    const hint = compareMessage('compareAgain');
+    throw failure('FailedPrecondition', compareMessage('replaced', { name }), hint);
+  }
+
+  /** Yields the writes that make side `to` equal to the other. Each requires its key to be as it was compared. */
+  async *changes(applied: Applied): AsyncGenerator<BulkChange> {
+    const { to, selection, kinds, skipsLeased, keepsLeases = this.#isHistory } = applied;
+    const { differences, positions } = this.#finished;
+    const choice = { keepsLeases, isOwnPast: this.#ownPast === otherSide(to) };
+    for await (const block of differences.selected(selection, this.#closed.signal)) {
+      for (const difference of block) {
+        if (!kinds.includes(kindOf(difference)) || (skipsLeased && isLeased(difference))) continue;
+        const [source, target] = [difference[otherSide(to)], difference[to]];
+        const key = differences.keyOf(to, difference.name);
+        const present = target && { ...target, value: await differences.valueOf(target) };
+        if (source !== null) {
+          const value = await differences.valueOf(source);
+          if (applied.skipsTerminating && differences.markOf(difference, value) === 'marked')
+            continue;
+          const rules = { keepsLeases: keepsLeaseOf({ isLeased: source.lease !== 0n }, choice) };
+          yield copyChange({ key, value }, present, positions[to].revision, rules);
+        } else if (present !== null) {
+          const { value, lease, modRevision } = present;
+          yield { key, expectModRevision: modRevision, put: null, old: { value, lease } };
+        }
+      }
+    }
+  }
+
+  /** Yields the keys that applying the selection would delete, as the other side names them. */
+  async *deletions({ to, selection }: Applied): AsyncGenerator<Buffer[]> {
+    const { differences } = this.#finished;
+    for await (const block of differences.selected(selection, this.#closed.signal)) {
+      const deleted = block.filter((difference) => kindOf(difference) === to);
+      yield deleted.map(({ name }) => differences.keyOf(otherSide(to), name));
+    }
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#dropListed();
+    this.#result?.differences.close().catch(() => {});
+    this.#result = null;
+  }
+
+  /** Both sides are the same keys, so applying one to the other is a revert. */
+  get #isHistory(): boolean {
+    const { left, right } = this.sides;
+    return left.clusterId === right.clusterId && equalBytes(left.prefix, right.prefix);
+  }
+
+  get #finished(): { differences: Differences; positions: Record<SideName, StorePosition> } {
+    if (this.#result === null) throw comparisonClosed();
+    return this.#result;
+  }
+
+  async #scan(report: (progress: CompareProgress) => void): Promise<void> {
+    const { signal } = this.#closed;
+    const { left, right } = this.sides;
+    const positions = await locateSides((side) =>
+      locate(this.sides[side].etcd, this.sides[side].prefix, signal),
+    );
+    const { isSameStore } = positions;
+    const plan: ScanPlan = {
+      left: pinned(left, positions.left),
+      right: pinned(right, positions.right),
+      ...this.#extent,
+      // A single key cannot contain the other side.
+      isSameStore: isSameStore && !this.#extent.isKey,
+      isHistory: this.#isHistory,
+    };
+    const revisions = { left: plan.left.revision, right: plan.right.revision };
+    const counts = { left: 0, right: 0, changed: 0 };
+    let totals = { read: 0, total: 0, same: 0, excluded: 0 };
+    const send = (isDone: boolean) =>
+      report({
+        id: this.id,
+        revisions,
+        isSameStore,
+        ...(this.#ownPast && { ownPast: this.#ownPast }),
+        ...totals,
+        counts: { ...counts },
+        isDone,
+      });
+    const differences = await Differences.open(this.sides);
+    try {
+      const isUnchanged = plan.isHistory && revisions.left === revisions.right;
+      const batches = isUnchanged ? [] : scanDifferences(plan, signal);
+      for await (const { differences: found, ...soFar } of batches) {
+        await differences.add(found);
+        for (const difference of found) counts[kindOf(difference)] += 1;
+        totals = soFar;
+        send(false);
+      }
+      await differences.finish();
+      signal.throwIfAborted();
+    } catch (error) {
+      await differences.close();
+      throw error;
+    }
+    this.#result = { differences, positions };
+    this.#ownPast = this.#findOwnPast(plan, positions);
+    send(true);
+  }
+
+  /**
+   * Returns the side that is a snapshot or an earlier revision of the other, by the same evidence as `keys copy`. A
+   * snapshot reveals its cluster's ID only until a member is replaced, so a lease that both sides have counts too.
+   */
+  #findOwnPast(
+    { left, right }: ScanPlan,
+    positions: Record<SideName, StorePosition>,
+  ): SideName | undefined {
+    if (!equalBytes(left.prefix, right.prefix)) return undefined;
+    const sharesLease = [...left.leases].some((lease) => right.leases.has(lease));
+    return (['left', 'right'] as const).find((side) => {
+      const { snapshotOf, revision } = this.sides[side];
+      if (snapshotOf === undefined && revision === 0) return false;
+      const etcdId = snapshotOf ?? positions[side].etcdId;
+      return sharesLease || etcdId === positions[otherSide(side)].etcdId;
+    });
+  }
+
+  #grouped(filter: CompareFilter, earlier: SelectionStep[]): Promise<GroupedRows> {
+    const { differences } = this.#finished;
+    const text = JSON.stringify([filter, earlier]);
+    if (this.#listed?.filter === text) return this.#listed.rows;
+    this.#dropListed();
+    const controller = new AbortController();
+    const rows = GroupedRows.from(differences.filtered(filter, controller.signal, earlier));
+    this.#listed = { filter: text, rows, controller };
+    return rows;
+  }
+
+  #dropListed(): void {
+    this.#listed?.controller.abort();
+    this.#listed?.rows.then((rows) => rows.close()).catch(() => {});
+    this.#listed = null;
+  }
+
+  async #entryOf(difference: StoredDifference): Promise<CompareEntry> {
+    const { differences } = this.#finished;
+    const { index, name, left, right } = difference;
+    const versions = { left: left && versionOf(left), right: right && versionOf(right) };
+    const entry = { kind: kindOf(difference), index, name, ...versions };
+    const isCostly = left && right && Math.max(left.size, right.size) > MAX_CHEAP_SUMMARY_BYTES;
+    if (isCostly) return { ...entry, summary: NO_SUMMARY, isDeferred: true };
+    return { ...entry, summary: await differences.summaryOf(difference, 'left') };
+  }
+}
+
+export function comparisonClosed(): Error {
+  return failure('NotFound', compareMessage('closed'), compareMessage('compareAgain'));
+}
+
+function pinned({ etcd, name, prefix, revision }: ComparedSide, now: StorePosition): ScanSide {
+  if (revision <= now.revision) {
+    return { etcd, name, prefix, revision: revision || now.revision, leases: new Set() };
+  }
+  const message = compareMessage('futureRevision', { name, revision, newest: now.revision });
+  throw failure('InvalidArgument', message);
+}
+
+function versionOf({ modRevision, size, lease }: StoredVersion): CompareVersion {
+  return { modRevision, sizeBytes: size, isLeased: lease !== 0n };
+}

@@ -1,4 +1,4 @@
-/** The folder that a failed test keeps (hosts/testing/keep.ts). It has had these files since release 0.4. */
+/** The folder that a failed test keeps (hosts/testing/keep.ts). */
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 

@@ -1,7 +1,7 @@
 /**
  * Lock files that are taken over when their process has exited. A lock is one line of JSON that names its holder, and
  * it appears atomically. Nodes (LOCK) and supervisors (supervisor.lock.N) name and release their locks differently.
- * Released versions use both schemes, so neither may change.
+ * Both schemes are stored formats, because the holder of a lock can belong to another release.
  */
 
 import { randomUUID } from 'node:crypto';

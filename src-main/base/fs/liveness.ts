@@ -32,7 +32,7 @@ export function ownOrigin(): PidOrigin {
   return { host: hostName(), machine: machineId(), pidNamespace: pidNamespace() };
 }
 
-/** Returns a short name for this host and pid namespace. Released versions compare it, so it must not change. */
+/** Returns a short name for this host and pid namespace. It is stored in locks and in file names, so it must not change. */
 export function pidScope(): string {
   return scopeOf(hostname());
 }

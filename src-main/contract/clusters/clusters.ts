@@ -13,7 +13,7 @@ export const MAX_DISTINCT_FROM = 200;
 
 export const CLUSTER_CALLS = {
   'clusters.list': {
-    /** Opened snapshots are listed only on request, because older callers take every entry for a cluster. */
+    /** Opened snapshots are listed only on request, because most commands need only live clusters. */
     input: z.object({ snapshots: z.boolean().optional() }).strict(),
     output: gives<ClusterSummary[]>(),
     effect: 'app',

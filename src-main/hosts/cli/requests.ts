@@ -155,7 +155,7 @@ function reportChanges(
   }
 }
 
-/** Scripts read this line, so it keeps its released form, in which a lease ID is spelled as in JSON. */
+/** Formats a request as the documented line of text, in which a lease ID is spelled as in JSON. */
 function textLine(row: RequestRow, withEffects: boolean): string {
   const { atMs, span, lease, result, revision, durationMs } = row;
   const time = `${new Date(atMs).toTimeString().slice(0, 8)}.${String(atMs % 1_000).padStart(3, '0')}`;

@@ -55,7 +55,7 @@ export class NodeFlags {
     for (const name of this.#values.keys()) {
       const reason = this.#objection(name, options);
       if (reason === undefined) continue;
-      // Release 0.3 passed every flag on, so a flag is rejected only if the cluster cannot start with it.
+      // Flags are often copied from a real etcd, so one is rejected only if the cluster cannot start with it.
       if (options.strictFlags || reason === 'flagOwn') refused.set(name, reason);
       else warn(`${failuresMessage(reason, { flag: `--${name}`, n: 1 })}`);
     }

@@ -34,7 +34,7 @@ const RULES: Record<Exclude<keyof ClusterOptions, 'nodes'>, Rule> = {
   timeoutMs: [(ms) => isIntegerIn(ms, 1, Number.MAX_SAFE_INTEGER), 'needsMilliseconds'],
 };
 
-/** Throws InvalidArgument. An unknown option only causes a warning, because earlier releases ignored it. */
+/** Throws InvalidArgument. An unknown option only causes a warning, because the cluster can start without it. */
 export function checkOptions(options: ClusterOptions, warn: Warn): void {
   if (typeof options !== 'object' || options === null)
     throw invalidOption('options', 'needsObject');

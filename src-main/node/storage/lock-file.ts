@@ -21,7 +21,7 @@ const GUARD_FILE = 'LOCK.held';
 /** Another process can replace a stale lock between our check and our next attempt. */
 const MAX_ATTEMPTS = 5;
 
-/** `guarded` is set by a process that holds the guard of folder-guard.ts. Released versions have none. */
+/** `guarded` is set by a process that holds the guard of folder-guard.ts. The locks of early releases lack it. */
 type Holder = LockHolder & { guarded?: true };
 
 /** The folders that this process has locked. */
@@ -29,7 +29,7 @@ const lockedFolders = new Set<string>();
 
 /**
  * The lock of a node's data folder. A guard that the kernel releases decides who holds it: folder-guard.ts on Linux, and
- * an exclusively opened file elsewhere. The file LOCK names the holder, and keeps released versions out. It is deleted
+ * an exclusively opened file elsewhere. The file LOCK names the holder, and excludes a node without a guard. It is deleted
  * on release. Its start time is in clock ticks since boot.
  */
 export class LockFile {
@@ -92,7 +92,7 @@ export class LockFile {
     const state = this.#candidate.classify(holder);
     if (state === 'local' && holder.pid !== process.pid && checkPid(holder) === 'running')
       return true;
-    // A released version on Linux has no guard, but keeps its state file open.
+    // On Linux, a holder without a guard still has its state file open.
     if (isGuarded && !holder.alone) return stateFilesIn(this.#dir).some(isOpenElsewhere);
     return state === 'otherHost';
   }

@@ -10,7 +10,7 @@ export interface EnvironmentProxy {
   isFallback: boolean;
 }
 
-/** The variables to try if Go's is unset, in the order in which Raftdeck 0.2.0 read them. */
+/** The variables to try if Go's is unset, in their documented order. */
 const FALLBACKS = ['GRPC_PROXY', 'HTTPS_PROXY', 'HTTP_PROXY', 'ALL_PROXY'];
 
 /** Returns the proxy for a host:port, or null if none applies. gRPC uses HTTPS_PROXY even without TLS. */

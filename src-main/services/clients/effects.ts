@@ -29,7 +29,7 @@ export function effectsOf(method: string, messages: RequestMessages, notes: Note
   if (method === 'Put') add(found, put(request));
   else if (method === 'DeleteRange') add(found, deletion(request, response, isResponseCut));
   else if (method === 'Txn') addBranch(found, request, response, isResponseCut);
-  // The nodes of earlier releases do not record the keys of a revocation.
+  // Without the node's notes, as in the files that earlier releases kept, the keys of a revocation are unknown.
   if (method === 'LeaseRevoke' || (method === 'Txn' && isRequestCut)) found.moreEffects = null;
   return found;
 }

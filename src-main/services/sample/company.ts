@@ -84,7 +84,7 @@ type Generate = (version: number, random: Random) => string;
 
 /**
  * Returns the same company for the same size and seed: about 200 or 4,000 keys, with names of 40 to 110 characters.
- * The sample application recognises its keys by this description, so a released small company must not change.
+ * The sample application recognises its stored keys by this description, so the small company must not change.
  */
 export function describeCompany(size: CompanySize, seed: number = DEFAULT_SEED): Company {
   return new Generator(SIZES[size], seed).describe();

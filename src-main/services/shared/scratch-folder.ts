@@ -10,7 +10,7 @@ import { holdGuard } from '#base/fs/process-guard.ts';
 import { temporaryFolder } from '#base/fs/temporary-file.ts';
 
 const PREFIX = 'raftdeck-scratch-';
-/** Version 0.7.0 deletes a staged folder with any other name. */
+/** The name holds the owner's pid and its scope, which later processes read to find abandoned folders. */
 const NAME = new RegExp(`^${PREFIX}(\\d{1,9})-[0-9a-f-]{36}(?:\\.([0-9a-f]{8}))?$`);
 
 /** A folder that only this user can read. The caller deletes it after use. */
@@ -60,7 +60,7 @@ export function isScratchName(name: string): boolean {
 
 /** Deletes this user's scratch folders of exited processes from the system's temporary folder. */
 export async function sweepScratchFolders(): Promise<void> {
-  // Released versions used tmpdir().
+  // Earlier releases left their folders in tmpdir().
   for (const folder of new Set([temporaryFolder(), tmpdir()])) {
     for (const name of (await readdir(folder).catch(() => [])).filter(isScratchName)) {
       const path = join(folder, name);

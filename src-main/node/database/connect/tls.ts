@@ -59,7 +59,7 @@ function trustOf(settings: ConnectionSettings): tls.SecureContextOptions | undef
     return { ca: readFileSync(file), crl };
   }
   if (!sslmode.startsWith('verify')) return undefined;
-  // libpq fails here, but released versions used the authorities of Node.js.
+  // libpq fails here, but saved URLs rely on the authorities of Node.js.
   if (sslmode === 'verify-full') return {};
   throw new Misconfigured(databaseMessage('noRootCert', { file }), databaseMessage('addRootCert'));
 }

@@ -36,7 +36,7 @@ async function sweepOperations(folder: string): Promise<void> {
     if (isAbandoned) await cleanUp(join(staging, name));
   }
   if ((await findClaimant(folder)) !== undefined) return;
-  // An import's keys are saved just before its journal is created. Earlier releases do not remove pending writes.
+  // An import's keys are saved just before its journal is created. Earlier releases also left pending writes behind.
   const orphans = names.filter(
     (name) =>
       /^b\d+\.(import|journal\.pending)/.test(name) &&

@@ -195,7 +195,7 @@ export interface LogsView {
 
 export interface RaftView {
   members: RaftMemberView[];
-  /** Absent for etcd, database nodes and nodes before 0.12.0. */
+  /** Absent if no node reports its log, as for etcd and database nodes. */
   logs?: LogsView;
   leader: string | null;
   /** As in ClusterSummary. */

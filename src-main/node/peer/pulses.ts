@@ -1,7 +1,7 @@
 /*
  * Lets a member show over TLS that it is alive while a long apply holds its thread. Node's TLS sends one write per
  * event-loop tick, so heartbeats would wait for the end of the apply. A second connection therefore encrypts one-byte
- * pulses in advance, and each is later written directly to the TCP socket. Releases up to 0.8.0 refuse that connection.
+ * pulses in advance, and each is later written directly to the TCP socket. A peer may refuse that connection.
  */
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';

@@ -167,8 +167,8 @@ describe.each(OLDEST_AND_NEWEST)('etcd $version', inFull, ({ path = '', version 
 
   it('is usable after the recovery from a lost quorum', async () => {
     const { ok, options, expectUsable } = await withWrapper(shellWrapper(path));
-    await ok(`clusters create shop --nodes 2 ${options}`);
-    await ok('nodes kill shop n2');
+    await ok(`clusters create shop --nodes 3 ${options}`);
+    for (const node of ['n2', 'n3']) await ok(`nodes kill shop ${node}`);
     await ok('clusters recover shop --node n1 --yes');
     await expectUsable();
     await ok('clusters stop shop');

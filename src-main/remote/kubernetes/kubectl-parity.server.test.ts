@@ -6,7 +6,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import nodeTls, { type TLSSocket } from 'node:tls';
+import { getCACertificates, type TLSSocket } from 'node:tls';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
@@ -186,8 +186,8 @@ function podPage(token: string | null): object {
 
 describe.skipIf(!hasOpenssl)('a kubeconfig', () => {
   beforeAll(async () => {
-    // Node 22.15 and later read the system's CAs only once, and would keep the SSL_CERT_FILE of a case.
-    (nodeTls as { getCACertificates?: (store: string) => unknown }).getCACertificates?.('system');
+    // Node reads the system's CAs only once, and would keep the SSL_CERT_FILE of a case.
+    getCACertificates('system');
     dir = mkdtempSync(join(tmpdir(), 'raftdeck-kubectl-'));
     const root = new Authority(dir, 'root');
     const issuer = new Authority(dir, 'issuer', root);

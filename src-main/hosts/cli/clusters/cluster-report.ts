@@ -91,6 +91,8 @@ export function statusTable(overview: ClusterOverview, route: Route): string {
 
 function noteOf({ process, reach, isWorking, isStale }: NodeView): string {
   if (isStale) return 'stale';
+  if (process?.hasOtherServer)
+    return "the server on its port was not started with the node's arguments";
   if (process !== null && !process.pid) {
     const [exit = ''] = (process.lastExit ?? '').split('\n', 1);
     return process.exitCause ? `${process.exitCause.title.text}; ${exit}` : exit;

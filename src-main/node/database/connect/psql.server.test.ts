@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { getCACertificates } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { freePorts } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
@@ -226,6 +227,8 @@ describe.skipIf(!hasPostgres)('a connection string', () => {
   }
 
   beforeAll(async () => {
+    // Node reads the system's CAs only once, and would keep the SSL_CERT_FILE of a case.
+    getCACertificates('system');
     files = tempDir();
     version = Number(/\d+/.exec(spawnSync(PSQL, ['--version']).stdout.toString())?.[0]);
     primary = await TestPostgres.start();

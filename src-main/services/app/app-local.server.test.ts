@@ -135,7 +135,7 @@ describe.skipIf(!hasEtcd)('the app with a local cluster', () => {
     expect(seen).toEqual(Array.from({ length: 30 }, (_, i) => name(i)));
     const range = { clusterId, key: prefix, rangeEnd: bytes('page0') };
     expect((await client.call('keys.count', range)).count).toBe(30);
-    const keys = seen.map((key) => bytes(key));
+    const keys = [...seen, 'page/000a'].map((key) => bytes(key));
     expect((await client.call('keys.delete', { clusterId, keys })).deleted).toBe(30);
   });
 

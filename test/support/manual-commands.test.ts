@@ -29,6 +29,7 @@ const FOREIGN_FLAGS = Object.values({
   etcdctl: '--hex --keys-only',
   k3s: '--cluster-reset --etcd-expose-metrics',
   kubernetes: '--encryption-provider-config --keep-history --server-side',
+  npm: '--allow-git --engine-strict',
   electronBuilder: '--arm64 --x64',
 }).flatMap((flags) => flags.split(' '));
 

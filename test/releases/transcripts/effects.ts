@@ -33,7 +33,9 @@ export function filesIn(dir: string, prefix = ''): State {
 function contentOf(bytes: Buffer): unknown {
   if (bytes[0] === 0x1f) return { gzip: contentOf(gunzipSync(bytes)) };
   if (bytes.subarray(16, 20).equals(BOLT_MAGIC)) return '<snapshot>';
-  return jsonLines(bytes.toString()) ?? textOf(bytes);
+  const text = bytes.toString();
+  // An indented document becomes one line, so that its objects may gain fields too.
+  return jsonLines(text) ?? jsonLines(text.replaceAll('\n', '')) ?? textOf(bytes);
 }
 
 /** Reads with a client that is not ours. */

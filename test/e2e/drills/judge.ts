@@ -46,8 +46,8 @@ export function judge({ drill, store, log, report, before, after }: Recovery): s
   );
   const adjacent = left.filter((one) => report.rows.some((row) => isNextTo(row, one)));
   const unlisted =
-    report.method === 'rows' ? left.filter(({ revision }) => shown.has(revision)) : [];
-  const revived = report.method === 'random' ? [] : drill.retired.filter((key) => after.has(key));
+    drill.method === 'rows' ? left.filter(({ revision }) => shown.has(revision)) : [];
+  const revived = drill.method === 'random' ? [] : drill.retired.filter((key) => after.has(key));
   const folded = report.rows.filter(({ run }) => run?.kind === 'deleted');
   const isCheap = store.ballastMib === 0 && search.prefix !== '';
   return [

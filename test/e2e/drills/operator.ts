@@ -13,7 +13,6 @@ export interface ChosenRow {
 
 /** What the operator has chosen, and what the screens have reported. */
 export interface Report {
-  method: Drill['method'];
   rows: ChosenRow[];
   /** The keys that the outcome counts as not restored. */
   missing: number;
@@ -55,17 +54,12 @@ export async function recover(
     await expect(id('compare-row').first(), 'Compare lists the accident').toBeVisible();
     return recover(page, clusterId, { ...drill, comparesFirst: false }, log);
   }
-  // Releases before 0.10.0 have no selection, and only restore the folder of a folded row.
-  const method = (await id('history-tick').count()) > 0 ? drill.method : 'row';
-  if (!(await id('history-revert').isVisible())) {
-    return { method, rows: [opened], hadNetChanges, ...(await restoreFolder(page)) };
-  }
   const select = {
     row: async () => [opened],
     rows: () => list.selectAccident(),
     random: () => list.selectAtRandom(opened),
   };
-  return { method, rows: await select[method](), hadNetChanges, ...(await revert(page)) };
+  return { rows: await select[drill.method](), hadNetChanges, ...(await revert(page)) };
 }
 
 async function revert(
@@ -85,21 +79,6 @@ async function revert(
   const seesDeletions = !(await id('revert-unchecked').isVisible());
   await page.keyboard.press('Escape');
   return { missing, hadNeighbours, seesDeletions };
-}
-
-async function restoreFolder(
-  page: Page,
-): Promise<Pick<Report, 'missing' | 'hadNeighbours' | 'seesDeletions'>> {
-  const id = (name: string) => page.getByTestId(name);
-  const hadNeighbours = await id('history-run-earlier').isVisible();
-  await id('history-restore-folder').click();
-  await id('compare-apply-right').click();
-  await id('apply-sample').waitFor();
-  await id('apply-run').click();
-  await id('apply-outcome').waitFor();
-  const missing = await sumOf(id('apply-skipped'));
-  await id('apply-close').click();
-  return { missing, hadNeighbours, seesDeletions: false };
 }
 
 async function sumOf(notices: Locator): Promise<number> {

@@ -35,10 +35,6 @@ export class UserAccess {
     return this.#keys.canReadPrefix(key);
   }
 
-  canWritePrefix(key: Uint8Array): boolean {
-    return this.#keys.canWritePrefix(key);
-  }
-
   canWriteSome(key?: Uint8Array): boolean {
     return this.#keys.canWriteSome(key);
   }

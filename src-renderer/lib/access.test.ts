@@ -32,7 +32,6 @@ test('a write needs read permission too, because it compares the key first', () 
   const keys = ['/app/a', '/app/own/a', '/x', '/app0'];
   expect(keys.map((key) => access.canRead(bytes(key)))).toEqual([true, true, false, false]);
   expect(keys.map((key) => access.canWrite(bytes(key)))).toEqual([false, true, false, false]);
-  expect(access.canWritePrefix(bytes('/app/'))).toBe(false);
   expect(['/app/', '/app/b'].map((key) => access.canWriteSome(bytes(key)))).toEqual([true, false]);
   expect(accessWith(['read', 'all', '']).canWriteSome()).toBe(false);
 });

@@ -53,11 +53,6 @@ export class KeyAccess {
     return contains(this.readSpans, spanOf({ key, isPrefix: true }));
   }
 
-  /** Every key with this prefix can be written. */
-  canWritePrefix(key: Uint8Array): boolean {
-    return contains(this.writeSpans, spanOf({ key, isPrefix: true }));
-  }
-
   /** At least one key with this prefix can be written; without a prefix, at least one key anywhere. */
   canWriteSome(key: Uint8Array = NO_PREFIX): boolean {
     return overlaps(this.writeSpans, spanOf({ key, isPrefix: true }));

@@ -180,8 +180,6 @@ export interface ImportedFile {
   example?: string | undefined;
   /** The file is compressed. */
   isPacked: boolean;
-  /** Ignored columns, which hold neither keys nor values. */
-  leftOut: string[];
   /** Describes everything in the file that is not imported, except syntax, comments and entries with errors. */
   omitted: string[];
   /** Sentences about the file that do not prevent the import. */

@@ -57,7 +57,6 @@ export interface RaftMemberView {
   leader: string | null;
   commit: number | null;
   applied: number | null;
-  firstIndex: number | null;
   lastIndex: number | null;
   lastTerm: number | null;
   /** For a follower: the time since it last heard from the leader, and its election timeout. */

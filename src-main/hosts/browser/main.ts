@@ -38,8 +38,6 @@ export interface BrowserHostOptions {
   dataDir: string;
   /** The engine of new local clusters. The default is the bundled node. */
   engine?: Engine;
-  /** The built renderer. The default is dist/renderer. */
-  rendererDir?: string;
 }
 
 export interface BrowserHost {
@@ -64,7 +62,7 @@ export async function startBrowserHost(options: BrowserHostOptions): Promise<Bro
     ...(options.onBusy === undefined ? {} : { onBusy: options.onBusy }),
     ...(options.hasDesktop === true ? { showFolder: openUrl } : {}),
   });
-  const rendererDir = options.rendererDir ?? join(packageRoot(), 'dist', 'renderer');
+  const rendererDir = join(packageRoot(), 'dist', 'renderer');
   const server = new BrowserServer(app, new StaticFiles(rendererDir), logger);
   let url: string;
   try {

@@ -90,7 +90,6 @@ export function memberOf(node: NodeView, leader: string | null): RaftMemberView 
     leader: answers && node.role !== 'candidate' ? leader : null,
     commit: node.commitIndex,
     applied: node.appliedIndex,
-    firstIndex: null,
     lastIndex: null,
     lastTerm: null,
     election: null,
@@ -121,7 +120,6 @@ export function inspectedMember(
     leader: nameOf(raft.leader, names),
     commit: raft.commit,
     applied: raft.applied,
-    firstIndex: raft.firstIndex,
     lastIndex: raft.lastIndex,
     lastTerm: raft.lastTerm,
     election:

@@ -41,7 +41,7 @@ test('the notes on a seed stay until they are closed', async () => {
   const reading = { format: 'yaml', encoding: 'windows-1252', isPacked: false } as const;
   const { app, click } = openDialog({
     keys: 2,
-    file: { ...notes, ...reading, choices: [], leftOut: [] },
+    file: { ...notes, ...reading, choices: [] },
   });
   await click('reset-do');
   await expect.poll(() => app.toasts.current?.kind).toBe('notice');

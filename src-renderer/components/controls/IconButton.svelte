@@ -7,8 +7,6 @@ interface Props {
   /** The accessible name and tooltip. */
   label: string;
   size?: 'md' | 'sm' | undefined;
-  /** Draws a border like a default button's. */
-  outlined?: boolean | undefined;
   disabled?: boolean | undefined;
   pressed?: boolean | undefined;
   expanded?: boolean | undefined;
@@ -24,7 +22,6 @@ let {
   icon,
   label,
   size = 'md',
-  outlined = false,
   disabled = false,
   pressed,
   expanded,
@@ -40,7 +37,6 @@ let {
   bind:this={element}
   type="button"
   class={['icon-btn', size]}
-  class:outlined
   title={label}
   aria-label={label}
   aria-disabled={disabled ? 'true' : undefined}
@@ -99,10 +95,6 @@ let {
   .sm {
     width: var(--h-control-sm);
     height: var(--h-control-sm);
-  }
-  .outlined {
-    border-color: var(--line-2);
-    background: var(--bg-0);
   }
   .icon-btn[aria-disabled='true'] {
     color: var(--fg-disabled);

@@ -28,7 +28,6 @@ interface Props {
   readonly?: boolean | undefined;
   required?: boolean | undefined;
   testid?: string | undefined;
-  autocomplete?: 'off' | 'on' | undefined;
   /** Suggestions. The field also accepts other values. */
   options?: readonly string[] | undefined;
   oninput?: ((value: string) => void) | undefined;
@@ -58,7 +57,6 @@ let {
   readonly = false,
   required = false,
   testid,
-  autocomplete = 'off',
   options = [],
   oninput,
   onkeydown,
@@ -97,7 +95,7 @@ function replaceFolder({
       {disabled}
       {readonly}
       {required}
-      {autocomplete}
+      autocomplete="off"
       list={options.length === 0 ? undefined : `${id}-options`}
       {onkeydown}
       {onblur}

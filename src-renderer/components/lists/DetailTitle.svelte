@@ -3,16 +3,15 @@
 import type { Snippet } from 'svelte';
 
 interface Props {
-  level?: 2 | 3;
   children: Snippet;
   meta: Snippet;
 }
 
-const { level = 2, children, meta }: Props = $props();
+const { children, meta }: Props = $props();
 </script>
 
 <div class="name grow">
-  <svelte:element this={`h${level}`} class="title">{@render children()}</svelte:element>
+  <h2 class="title">{@render children()}</h2>
   <div class="sm faint">{@render meta()}</div>
 </div>
 

@@ -8,11 +8,10 @@ interface Props {
   /** The key, as it is displayed. */
   name: string;
   overwrites: boolean;
-  disabled?: boolean;
   onchange: (overwrites: boolean) => void;
 }
 
-const { name, overwrites, disabled = false, onchange }: Props = $props();
+const { name, overwrites, onchange }: Props = $props();
 const w = useMessages(keysBulkMessages);
 </script>
 
@@ -24,6 +23,5 @@ const w = useMessages(keysBulkMessages);
     { value: 'keep', label: w('choiceKeep') },
     { value: 'overwrite', label: w('choiceOverwrite') },
   ]}
-  {disabled}
   onchange={(next) => onchange(next === 'overwrite')}
 />

@@ -7,26 +7,16 @@ interface Props {
   /** Accessible name. */
   label: string;
   /** A CSS length. Put the drawer next to the list in a flex row; it narrows the list. */
-  width?: string | undefined;
+  width: string;
   testid?: string | undefined;
   /** For tests, as the attribute `data-state`. */
   state?: string | null | undefined;
   onclose: () => void;
   header: Snippet;
   children: Snippet;
-  footer?: Snippet | undefined;
 }
 
-const {
-  label,
-  width = '372px',
-  testid,
-  state,
-  onclose,
-  header,
-  children,
-  footer,
-}: Props = $props();
+const { label, width, testid, state, onclose, header, children }: Props = $props();
 const t = useT();
 
 function onkeydown(event: KeyboardEvent): void {
@@ -45,7 +35,6 @@ function onkeydown(event: KeyboardEvent): void {
     <IconButton icon="close" label={t('common.close')} onclick={onclose} />
   </header>
   <div class="body">{@render children()}</div>
-  {#if footer}<footer>{@render footer()}</footer>{/if}
 </aside>
 
 <style>
@@ -77,9 +66,5 @@ function onkeydown(event: KeyboardEvent): void {
     flex: 1;
     min-height: 0;
     overflow: auto;
-  }
-  footer {
-    flex: none;
-    padding: var(--s-3) var(--gutter);
   }
 </style>

@@ -1,6 +1,5 @@
 <!-- The numbered steps of a repair plan. The Overview, Storage and the examination of a log share it. -->
 <script lang="ts">
-import type { Snippet } from 'svelte';
 import { localize } from '#api/client.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -19,11 +18,9 @@ interface Props {
   cluster?: PlanCluster | undefined;
   /** Returns the buttons with which this view takes a step. The step's command then moves behind `>_`. */
   buttonsOf?: ((step: Step) => StepButton[]) | undefined;
-  /** More controls for a step. */
-  extra?: Snippet<[Step]> | undefined;
 }
 
-const { steps, cluster, buttonsOf, extra }: Props = $props();
+const { steps, cluster, buttonsOf }: Props = $props();
 const app = useApp();
 const w = useMessages(planMessages);
 
@@ -74,7 +71,6 @@ function unfoldAround(step: Step, { open }: HTMLDetailsElement): void {
         testid="step-{id}"
         onclick={run}>{label}</Button>
     {/each}
-    {@render extra?.(step)}
     {#if command && buttons.length > 0}
       <CommandButton {command} label={w('showCommand', { n: index + 1 })} size="sm" testid="step-command" />
     {/if}

@@ -36,8 +36,6 @@ interface Props {
   timeLabels?: TimeAxis['labels'] | undefined;
   /** Fills the area under the first line. */
   isFilled?: boolean | undefined;
-  /** Shown instead of the axes while there is no value. */
-  empty?: string | undefined;
   /** Use 1024 for byte sizes. */
   base?: 1000 | 1024 | undefined;
   height?: number | undefined;
@@ -56,7 +54,6 @@ const {
   nowX,
   timeLabels = 'clock',
   isFilled = false,
-  empty,
   base = 1000,
   height = 132,
   testid,
@@ -111,7 +108,7 @@ function topOf(y: number): number {
 
 <figure class="plot" class:limited={limit !== null} data-testid={testid}>
   {#if values.length === 0}
-    <p class="empty sm faint" style:height="{height}px">{empty ?? w('empty')}</p>
+    <p class="empty sm faint" style:height="{height}px">{w('empty')}</p>
   {:else}
     <div class="y" aria-hidden="true">
       {#each steps as step}

@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest';
-import { formatJson, indentJson, minifyJson } from './json-text.ts';
+import { formatJson, indentJson } from './json-text.ts';
 
-test('formats and minifies a string of 9 MB', () => {
+test('formats a string of 9 MB', () => {
   const data = 'A'.repeat(9_000_000);
   const formatted = formatJson(`{"data":"${data}"}`);
   // A failed comparison of the texts themselves would print megabytes.
   expect(formatted === `{\n  "data": "${data}"\n}`).toBe(true);
-  expect(minifyJson(formatted)).toHaveLength(data.length + 11);
 });
 
 test('leaves JSON unindented if it is nested so deeply that the indentation would fill the memory', () => {

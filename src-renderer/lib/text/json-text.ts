@@ -64,8 +64,3 @@ export function indentJson(text: string): string | null {
 export function formatJson(text: string): string {
   return indentJson(text) ?? text;
 }
-
-/** Removes the whitespace between tokens. Invalid JSON is returned unchanged. */
-export function minifyJson(text: string): string {
-  return checkJson(text).ok ? [...tokensOf(text)].join('') : text;
-}

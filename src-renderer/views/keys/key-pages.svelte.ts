@@ -42,8 +42,6 @@ export class KeyPages {
   revision = $state(0);
   /** The last error, cleared by the next successful response. Loaded rows are kept. */
   problem = $state.raw<unknown>(null);
-  /** The first row of a distant page that is being located, or null. */
-  seekingTo = $state<number | null>(null);
   #version = $state(0);
 
   /** The revision to list, or null for the latest. */
@@ -245,7 +243,6 @@ export class KeyPages {
     }
     if (abort.signal.aborted) return;
     this.loading = false;
-    this.seekingTo = null;
   }
 
   /** Returns the first unloaded page in or just after the viewport, or null. */
@@ -278,7 +275,6 @@ export class KeyPages {
   async #load(page: number, signal: AbortSignal, prefetched?: Prefetched): Promise<void> {
     const start = this.#starts.get(page);
     const isFar = page > 0 && start === undefined;
-    if (isFar) this.seekingTo = page * PAGE_ROWS;
     const rows: KeyRow[] = [];
     let revision = this.#wantsNewest ? (this.pinned ?? 0) : this.revision;
     let after = start;

@@ -27,7 +27,6 @@ function member(name: string, changes: Partial<RaftMemberView> = {}): RaftMember
     leader: 'n1',
     commit: 500,
     applied: 500,
-    firstIndex: 1,
     lastIndex: 500,
     lastTerm: 4,
     election: null,

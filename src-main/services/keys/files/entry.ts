@@ -19,8 +19,7 @@ export interface FileEntry {
 export type ParsedEntry = FileEntry | ImportError;
 
 /** A reader yields one of these for everything in a file that is neither syntax nor a comment. */
-export type Parsed =
-  ParsedEntry | { leftOut: string; column?: string | undefined } | { warning: string };
+export type Parsed = ParsedEntry | { leftOut: string; isColumn?: boolean } | { warning: string };
 
 /** How to decode a record whose fields do not identify its format. */
 export type RecordFormat = 'jsonl' | 'etcdctl' | 'consul';
@@ -60,7 +59,7 @@ function tooLong(line: number, n: number): ImportError {
 export function leftOut(kind: 'column' | 'field' | 'tag' | 'empty', name: string): Parsed {
   return {
     leftOut: importsMessage(kind, { name: name.slice(0, 200) }).text,
-    column: kind === 'column' ? name : undefined,
+    isColumn: kind === 'column',
   };
 }
 

@@ -237,9 +237,12 @@ describe('a file without values', () => {
 });
 
 it('names the table columns that are not imported', () => {
-  expect(read('key;value;note;\n/a;1;x;\n')).toMatchObject({ leftOut: ['note'], count: 1 });
-  expect(read('key,value,base64\n/a,1,\n').leftOut).toEqual([]);
-  expect(read('/a,1\n/b,2\n').leftOut).toEqual([]);
+  expect(read('key;value;note;\n/a;1;x;\n')).toMatchObject({
+    omitted: ['column "note"'],
+    count: 1,
+  });
+  expect(read('key,value,base64\n/a,1,\n').omitted).toEqual([]);
+  expect(read('/a,1\n/b,2\n').omitted).toEqual([]);
 });
 
 it('imports the data of ConfigMaps and Secrets', () => {

@@ -67,7 +67,7 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     found.format = format;
     detector = new KeysOnlyDetector(format === 'lines');
     for (const one of readAs(file, format)) {
-      if ('leftOut' in one) notes.leaveOut(one.leftOut, one.column);
+      if ('leftOut' in one) notes.leaveOut(one.leftOut, one.isColumn);
       else if ('warning' in one) notes.warnings.add(one.warning);
       else if ('message' in one) writer.add(one);
       else {
@@ -118,7 +118,6 @@ class Notes {
   hasLeftOutContent = false;
   #isCreateOnly = false;
   readonly #named = new Set<string>();
-  readonly #columns: string[] = [];
   #unnamed = 0;
   readonly #oversized = { n: 0, line: 0 };
 
@@ -127,9 +126,8 @@ class Notes {
     this.warnings.add(importsMessage(reason).text);
   }
 
-  leaveOut(what: string, column?: string): void {
-    if (column !== undefined) this.#columns.push(column);
-    else this.hasLeftOutContent = true;
+  leaveOut(what: string, isColumn = false): void {
+    if (!isColumn) this.hasLeftOutContent = true;
     if (this.#named.size < MAX_NAMED) this.#named.add(what);
     else if (!this.#named.has(what)) this.#unnamed++;
   }
@@ -141,13 +139,12 @@ class Notes {
     this.#oversized.line ||= line;
   }
 
-  summary(): Pick<ImportedFile, 'leftOut' | 'omitted' | 'warnings' | 'leased' | 'isCreateOnly'> {
+  summary(): Pick<ImportedFile, 'omitted' | 'warnings' | 'leased' | 'isCreateOnly'> {
     const others = this.#unnamed === 0 ? [] : [importsMessage('others', { n: this.#unnamed }).text];
     const oversized =
       this.#oversized.n === 0 ? [] : [importsMessage('oversized', this.#oversized).text];
     const omitted = [...this.#named, ...others];
     return {
-      leftOut: this.#columns,
       omitted,
       warnings: [...this.warnings, ...oversized],
       leased: this.leased,

@@ -239,7 +239,7 @@ it("decodes the binary cells of dbx's table, and keeps all others as they are", 
 
 it("finds the columns of dbx's table after a spreadsheet has moved them", () => {
   const file = read('Lease;Note;Value Encoding;Key;Value;Revision;\n0.0;x;base64;/a;MQ==;5;\n');
-  expect(file).toMatchObject({ leased: 0, leftOut: ['Note'] });
+  expect(file).toMatchObject({ leased: 0, omitted: ['column "Note"'] });
   expect(pairs(file)).toEqual([['/a', '1']]);
 });
 

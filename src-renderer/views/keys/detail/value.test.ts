@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { hexRow, hexRowCount, parseHexText, toHexText } from '#lib/text/hex.ts';
-import { checkJson, formatJson, minifyJson } from '#lib/text/json-text.ts';
+import { checkJson, formatJson, tokensOf } from '#lib/text/json-text.ts';
 
 describe('JSON', () => {
   test('formatting changes only whitespace', () => {
@@ -24,10 +24,9 @@ describe('JSON', () => {
     expect(formatJson(formatted)).toBe(formatted);
   });
 
-  test('minifying reverses formatting and preserves every digit', () => {
+  test('formatting changes only the whitespace between tokens', () => {
     const text = '{"a":[1,2.50,{}],"b":"x: [1, 2]","c":12345678901234567890}';
-    expect(minifyJson(formatJson(text))).toBe(text);
-    expect(minifyJson('{ not json')).toBe('{ not json');
+    expect([...tokensOf(formatJson(text))].join('')).toBe(text);
   });
 
   test('that is invalid is not formatted, and the check reports the line', () => {

@@ -11,7 +11,6 @@ const FILE: ImportedFile = {
   choices: [],
   encoding: 'utf-8',
   isPacked: false,
-  leftOut: [],
   omitted: [],
   warnings: [],
   leased: 0,

@@ -60,7 +60,6 @@ const CHECK: ImportCheck = {
     choices: [],
     encoding: 'utf-8',
     isPacked: false,
-    leftOut: [],
     omitted: [],
     warnings: [],
     leased: 0,

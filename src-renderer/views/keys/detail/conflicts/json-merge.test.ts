@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type Random, seededRandom } from '#base/prng.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { utf8Decode, utf8Encode } from '#lib/bytes.ts';
-import { checkJson, minifyJson } from '#lib/text/json-text.ts';
+import { checkJson, tokensOf } from '#lib/text/json-text.ts';
 import { Draft } from '../drafts/draft.svelte.ts';
 import { type Choice, listChoices, MergeModel } from './merge.svelte.ts';
 
@@ -165,7 +165,7 @@ test('edits to different members are both kept, in the stored layout', () => {
 
 test('any sequence of choices gives valid JSON, and choosing one side everywhere gives its content', () => {
   /** Ignores the order, because that of the members of an object is merged without a choice. */
-  const sortCharacters = (text: string) => [...minifyJson(text)].sort().join('');
+  const sortCharacters = (text: string) => [...[...tokensOf(text)].join('')].sort().join('');
   for (let seed = 0; seed < 400; seed++) {
     const random = seededRandom(seed);
     const value = generate(random, 0);

@@ -53,3 +53,33 @@ export function writeVarint64(
 
 /** The most bytes that a varint has. */
 export const MAX_VARINT_BYTES = 10;
+
+/** Returns the size of a numeric field with a one-byte tag. Protobuf omits a zero. */
+export function numberBytes(value: number): number {
+  return value === 0 ? 0 : 1 + varintBytes(value);
+}
+
+/** Returns the size of a length-delimited field with a one-byte tag. */
+export function fieldBytes(length: number): number {
+  return 1 + varintBytes(length) + length;
+}
+
+/** Like `fieldBytes`, for a string or bytes, which protobuf omits if they are empty. */
+export function contentBytes(length: number): number {
+  return length === 0 ? 0 : fieldBytes(length);
+}
+
+/** Writes a string or bytes as a field, unless they are empty, and returns the offset after it. */
+export function writeContent(
+  target: Uint8Array,
+  tag: number,
+  content: Uint8Array,
+  at: number,
+): number {
+  if (content.length === 0) return at;
+  target[at] = tag;
+  const start = writeVarint(target, content.length, at + 1);
+  // Copies directly, because accessing `buffer` makes V8 move a small array off the heap.
+  target.set(content, start);
+  return start + content.length;
+}

@@ -4,7 +4,8 @@ import { prefixEnd } from '#base/bytes.ts';
 import { until } from '#base/testing/wait.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { WatchRequest, type WatchResponse } from '#proto/etcd/rpc.ts';
-import { modRevisionIs, putOp } from '#services/store-comparison/experiments/requests.ts';
+import { compareMod } from '#services/keys/keys.ts';
+import { putOp } from '#services/store-comparison/experiments/requests.ts';
 import type { Observations } from '#services/store-comparison/test-results.ts';
 import { TestClient } from '../support/client.ts';
 import { startMember, TestCluster } from '../support/cluster.ts';
@@ -114,7 +115,7 @@ export async function startEtcd(): Promise<Subject> {
         writeIf: async (revision) =>
           (
             await client.txn({
-              compare: [modRevisionIs(key, revision)],
+              compare: [compareMod(key, revision)],
               success: [putOp(key, 'won')],
             })
           ).succeeded,

@@ -1,4 +1,4 @@
-import { MAX_VARINT_BYTES, varintBytes, writeVarint, writeVarint64 } from '#base/varint.ts';
+import { MAX_VARINT_BYTES, numberBytes, writeVarint, writeVarint64 } from '#base/varint.ts';
 import type { ResponseHeader } from '#proto/etcd/rpc.ts';
 
 const TAG_HEADER = 0x0a;
@@ -44,11 +44,6 @@ export function writeId(bytes: Buffer, tag: number, id: bigint, at: number): num
   if (id === 0n) return at;
   bytes[at] = tag;
   return writeVarint64(bytes, Number(id >> 32n), Number(BigInt.asUintN(32, id)), at + 1);
-}
-
-/** Returns the size of a numeric field with a one-byte tag. Protobuf omits a zero. */
-export function numberBytes(value: number): number {
-  return value === 0 ? 0 : 1 + varintBytes(value);
 }
 
 export function writeNumber(bytes: Buffer, tag: number, value: number, at: number): number {

@@ -1,7 +1,7 @@
 /** Encodes a KeyValue as a field of another message, several times faster than the generated codec. */
-import { varintBytes, writeVarint } from '#base/varint.ts';
+import { contentBytes, numberBytes, varintBytes, writeContent, writeVarint } from '#base/varint.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
-import { NUMBER_FIELD_BYTES, numberBytes, writeId, writeNumber } from './header-writer.ts';
+import { NUMBER_FIELD_BYTES, writeId, writeNumber } from './header-writer.ts';
 
 export const TAG_KEY = 0x0a;
 export const TAG_CREATE = 0x10;
@@ -28,20 +28,6 @@ export function writePair(bytes: Buffer, tag: number, kv: KeyValue, start: numbe
   at = writeNumber(bytes, TAG_VERSION, kv.version, at);
   at = writeContent(bytes, TAG_VALUE, kv.value, at);
   return kv.lease === 0n ? at : writeId(bytes, TAG_LEASE, kv.lease, at);
-}
-
-/** Protobuf omits empty fields. */
-export function contentBytes(length: number): number {
-  return length === 0 ? 0 : 1 + varintBytes(length) + length;
-}
-
-export function writeContent(bytes: Buffer, tag: number, content: Buffer, at: number): number {
-  if (content.length === 0) return at;
-  bytes[at] = tag;
-  const start = writeVarint(bytes, content.length, at + 1);
-  // Copies directly, because accessing `buffer` makes V8 move a small array off the heap.
-  bytes.set(content, start);
-  return start + content.length;
 }
 
 function pairBytes({ key, createRevision, modRevision, version, value, lease }: KeyValue): number {

@@ -1,4 +1,6 @@
 /* Encodes the rows of etcd's key bucket, each a revision and one key's change. README.md has the layout. */
+
+import { contentBytes, writeContent } from '#base/varint.ts';
 import {
   currentCreate,
   currentLease,
@@ -54,8 +56,8 @@ export function etcdKeyRow({ key, value }: Row): BoltRow {
 
 function encodeTombstone(row: Buffer): Buffer {
   const key = revisionUserKey(row);
-  const bytes = Buffer.allocUnsafe(fieldBytes(key.length));
-  writeBytes(bytes, KEY, key, 0);
+  const bytes = Buffer.allocUnsafe(contentBytes(key.length));
+  writeContent(bytes, KEY, key, 0);
   return bytes;
 }
 
@@ -70,27 +72,23 @@ function encodePut(row: Buffer): Buffer {
   // A varint encodes a signed 64-bit integer as unsigned.
   const lease = BigInt.asUintN(64, currentLease(own));
   const bytes = Buffer.allocUnsafe(
-    fieldBytes(key.length) +
-      fieldBytes(value.length) +
+    contentBytes(key.length) +
+      contentBytes(value.length) +
       3 +
       varintBytes(createRevision) +
       varintBytes(modRevision) +
       varintBytes(version) +
       (lease === 0n ? 0 : 1 + MAX_VARINT_BYTES),
   );
-  let at = writeBytes(bytes, KEY, key, 0);
+  let at = writeContent(bytes, KEY, key, 0);
   at = writeNumber(bytes, CREATE_REVISION, createRevision, at);
   at = writeNumber(bytes, MOD_REVISION, modRevision, at);
   at = writeNumber(bytes, VERSION, version, at);
-  at = writeBytes(bytes, VALUE, value, at);
+  at = writeContent(bytes, VALUE, value, at);
   if (lease === 0n) return bytes;
   bytes[at++] = LEASE;
   at = writeBigVarint(bytes, lease, at);
   return bytes.subarray(0, at);
-}
-
-function fieldBytes(length: number): number {
-  return length === 0 ? 0 : 1 + varintBytes(length) + length;
 }
 
 function varintBytes(number: number): number {
@@ -119,12 +117,4 @@ function writeBigVarint(target: Buffer, number: bigint, at: number): number {
 function writeNumber(target: Buffer, tag: number, number: number, at: number): number {
   target[at] = tag;
   return writeVarint(target, number, at + 1);
-}
-
-function writeBytes(target: Buffer, tag: number, bytes: Buffer, at: number): number {
-  if (bytes.length === 0) return at;
-  target[at] = tag;
-  const start = writeVarint(target, bytes.length, at + 1);
-  target.set(bytes, start);
-  return start + bytes.length;
 }

@@ -1,5 +1,11 @@
 // Encodes keys and events straight into a response. The file already holds each put as an encoded KeyValue.
-import { varint64Bytes, varintBytes, writeVarint, writeVarint64 } from '#base/varint.ts';
+import {
+  fieldBytes,
+  numberBytes,
+  varint64Bytes,
+  writeVarint,
+  writeVarint64,
+} from '#base/varint.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
 import { NO_ROW, type SnapshotStore } from './store.ts';
 import { KV_TAGS } from './versions.ts';
@@ -120,14 +126,6 @@ function writeKv(
     writeVarint64(target, versions.leaseHigh.get(row), versions.leaseLow.get(row), at + 1);
   }
   return end;
-}
-
-function fieldBytes(length: number): number {
-  return 1 + varintBytes(length) + length;
-}
-
-function numberBytes(number: number): number {
-  return number === 0 ? 0 : 1 + varintBytes(number);
 }
 
 function writeNumber(target: Buffer, at: number, tag: number, number: number): number {

@@ -20,6 +20,7 @@ import type { NodeDefinition } from '#supervisor/definition.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { isMemberList } from '../overview/member-list.ts';
 import { failure } from '../shared/errors.ts';
+import { hexToId } from '../shared/ids.ts';
 import { addDatabaseNode, removeDatabaseNode } from './database-nodes.ts';
 import { LocalMembers } from './local-members.ts';
 import { MemberChanger } from './member-change.ts';
@@ -104,7 +105,7 @@ export class MemberAdmin implements Disposable {
   #respondingMembers(): MemberTable {
     const { nodes } = this.#options.monitor.overview();
     const members = nodes.flatMap(({ memberId, name }) =>
-      memberId === null ? [] : [{ ...Member.create(), ID: toId(memberId), name }],
+      memberId === null ? [] : [{ ...Member.create(), ID: hexToId(memberId), name }],
     );
     return { ...this.#table(members), isPartial: true };
   }
@@ -147,7 +148,7 @@ export class MemberAdmin implements Disposable {
   promote(input: CallParsed<'members.promote'>): Promise<Record<string, never>> {
     return this.#sequencer.take(async () => {
       await this.#check('promote', input.id, input.insist);
-      const id = toId(input.id);
+      const id = hexToId(input.id);
       await this.#changer.run({
         make: (limits) => sendPromotion(this.#options, id, limits).then(() => true),
         doneBy: (members) =>
@@ -173,7 +174,7 @@ export class MemberAdmin implements Disposable {
         );
       }
       const { peerUrls } = input;
-      const id = toId(input.id);
+      const id = hexToId(input.id);
       return this.#changer.run({
         make: (limits) => this.#options.etcd.memberUpdate(id, peerUrls, limits).then(() => ({})),
         doneBy: (members) =>
@@ -195,7 +196,7 @@ export class MemberAdmin implements Disposable {
       const isStale =
         supervisor === null && (await checkStaleRemoval(this.#options.monitor, input));
       const row = await this.#check('remove', input.id, input.insist || isStale);
-      const request = () => this.#memberRemove(toId(input.id));
+      const request = () => this.#memberRemove(hexToId(input.id));
       if (this.#local === undefined || !row?.node) await request();
       else await this.#local.remove(row.node, input.deleteData, request);
       return {};
@@ -242,7 +243,7 @@ export class MemberAdmin implements Disposable {
     const line = new MemberClient(this.#options.etcd, leader);
     try {
       const channel = await line.connect();
-      const request = { targetID: toId(input.id) };
+      const request = { targetID: hexToId(input.id) };
       await channel.unary(MaintenanceService.moveLeader, request, { timeoutMs: MOVE_TIMEOUT_MS });
     } finally {
       line.dispose();
@@ -378,8 +379,4 @@ function requireCanLead(target: NodeView | undefined): void {
   if (!isLearner && isWorking !== false) return;
   const message = featuresMessage(isLearner ? 'learnerCannotLead' : 'stalledCannotLead', { name });
   throw failure('FailedPrecondition', message, featuresMessage('nameWorkingVoter'));
-}
-
-function toId(hex: string): bigint {
-  return BigInt(`0x${hex}`);
 }

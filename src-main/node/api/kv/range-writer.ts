@@ -4,9 +4,12 @@
  */
 
 import {
+  contentBytes,
+  numberBytes,
   readVarint,
   varint64Bytes,
   varintBytes,
+  writeContent,
   writeVarint,
   writeVarint64,
 } from '#base/varint.ts';
@@ -23,19 +26,9 @@ import {
   HEADER_FIELD_BYTES,
   type HeaderWriter,
   NUMBER_FIELD_BYTES,
-  numberBytes,
   writeNumber,
 } from '../header-writer.ts';
-import {
-  contentBytes,
-  TAG_CREATE,
-  TAG_KEY,
-  TAG_LEASE,
-  TAG_MOD,
-  TAG_VALUE,
-  TAG_VERSION,
-  writeContent,
-} from '../pair-codec.ts';
+import { TAG_CREATE, TAG_KEY, TAG_LEASE, TAG_MOD, TAG_VALUE, TAG_VERSION } from '../pair-codec.ts';
 
 const TAG_KVS = 0x12;
 const TAG_MORE = 0x18;

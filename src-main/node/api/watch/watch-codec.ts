@@ -4,7 +4,7 @@
  * same bytes.
  */
 
-import { writeVarint } from '#base/varint.ts';
+import { numberBytes, writeVarint } from '#base/varint.ts';
 import {
   type ResponseHeader,
   type WatchRequest,
@@ -18,7 +18,6 @@ import {
   HEADER_FIELD_BYTES,
   HeaderWriter,
   NUMBER_FIELD_BYTES,
-  numberBytes,
   writeId,
   writeNumber,
 } from '../header-writer.ts';

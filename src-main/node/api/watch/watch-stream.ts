@@ -9,6 +9,7 @@ import {
 import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { AccessTable } from '../../auth/access-table.ts';
 import { StreamCounters } from '../../metrics/stream-counters.ts';
+import { isOpenEnd } from '../../mvcc/key-range.ts';
 import type { WatchBatch, WatchEvent, WatchSpec } from '../../mvcc/types.ts';
 import { GRPC_OVERHEAD_BYTES } from '../../rpc/server.ts';
 import type { CallContext, RequestStream, ResponseSink } from '../../rpc/service.ts';
@@ -444,8 +445,4 @@ function watchSpec(request: WatchCreateRequest): WatchSpec {
     noDelete: request.filters.includes(FilterType.NODELETE),
     prevKv: request.prevKv,
   };
-}
-
-function isOpenEnd(end: Uint8Array): boolean {
-  return end.length === 1 && end[0] === 0;
 }

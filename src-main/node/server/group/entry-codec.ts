@@ -3,7 +3,7 @@
  * hand-written codec that avoids copying the value. All others use the generated codec. A test checks that both produce
  * the same bytes.
  */
-import { MAX_VARINT_BYTES, varintBytes, writeVarint, writeVarint64 } from '#base/varint.ts';
+import { fieldBytes, MAX_VARINT_BYTES, writeVarint, writeVarint64 } from '#base/varint.ts';
 import type { PutRequest } from '#proto/etcd/rpc.ts';
 import { InternalRequest, type Principal } from '#proto/raftdeck/internal.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
@@ -84,10 +84,6 @@ let last: { field: Buffer; principal: Principal | undefined } = {
   field: NOTHING,
   principal: undefined,
 };
-
-function fieldBytes(length: number): number {
-  return 1 + varintBytes(length) + length;
-}
 
 /** Returns undefined unless the data has the layout that `encodePut` writes. */
 function decodePut(data: Buffer): InternalRequest | undefined {

@@ -1,14 +1,8 @@
 /** What a rule returns, and functions that build it. */
 import type { Message } from '#base/message.ts';
+import { phrase } from '#common/diagnosis/step.ts';
 import type { Facts } from '#contract/diagnosis/facts.ts';
-import type {
-  CheckId,
-  Detection,
-  Evidence,
-  Gap,
-  Phrase,
-  Severity,
-} from '#contract/diagnosis/findings.ts';
+import type { CheckId, Detection, Evidence, Gap, Severity } from '#contract/diagnosis/findings.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
 import type { Observations } from './observations.ts';
 
@@ -67,10 +61,6 @@ export function sampling(member: string | null): Verdict {
 
 export function suspect(member: string | null): Verdict {
   return { ...skipped(member, diagnosisMessage('gap.unconfirmed')), waits: 'suspect' };
-}
-
-export function phrase({ text, ref }: Message): Phrase {
-  return { text, ref };
 }
 
 /** Joins the parts of a sentence, each of which is translated. There must be at least one. */

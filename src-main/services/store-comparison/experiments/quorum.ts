@@ -1,8 +1,9 @@
 /** Experiments on quorum and elections. Each runs on a temporary cluster, because members have to fail. */
 import { EtcdConnection } from '#remote/connection.ts';
+import { compareMod } from '../../keys/keys.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import { type OwnCluster, SETTLE_MS } from './own-cluster.ts';
-import { modRevisionIs, putOp } from './requests.ts';
+import { putOp } from './requests.ts';
 
 export async function quorumReads(experiment: ExperimentRun, own: OwnCluster): Promise<void> {
   const [cutOff = ''] = own.followers;
@@ -217,7 +218,7 @@ async function countUp(
     for (let done = 0; done < rounds;) {
       const [kv] = (await etcd.range({ key }, { signal })).kvs;
       const next = Number(kv?.value.toString() ?? 0) + 1;
-      const compare = [modRevisionIs(key, kv?.modRevision ?? 0)];
+      const compare = [compareMod(key, kv?.modRevision ?? 0)];
       const { succeeded } = await etcd.txn(
         { compare, success: [putOp(key, `${next}`)] },
         { signal },

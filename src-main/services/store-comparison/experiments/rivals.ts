@@ -7,8 +7,9 @@ import {
   RangeRequest,
   type RequestOp,
 } from '#proto/etcd/rpc.ts';
+import { compareMod } from '../../keys/keys.ts';
 import type { ExperimentRun, ExperimentWatch } from './experiment-run.ts';
-import { modRevisionIs, putOp } from './requests.ts';
+import { putOp } from './requests.ts';
 
 /** Long enough for a slow machine to write before the expiry, and short enough to wait for. */
 const SHORT_TTL_SECONDS = 3;
@@ -224,7 +225,7 @@ function compareAndSwap(
     request: { $case: 'requestRange', value: { ...RangeRequest.create(), key } },
   };
   return experiment.txn(who, summary, {
-    compare: [modRevisionIs(key, revision)],
+    compare: [compareMod(key, revision)],
     success: [putOp(key, value)],
     failure: [get],
   });

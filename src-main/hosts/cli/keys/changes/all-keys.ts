@@ -1,4 +1,6 @@
 /** Finds the individual keys of a listing's entries: it reads those that are only counted, and applies the search to each. */
+
+import { keyCount } from '#common/changes/run-rules.ts';
 import {
   type HistoryEntry,
   MAX_ENTRY_CHANGES,
@@ -7,7 +9,7 @@ import {
 import { addChange, emptyEntry } from '#services/history/entry.ts';
 import { mapInParallel } from '#services/shared/parallel.ts';
 import type { Target } from '../../target/cluster.ts';
-import { countChanges, type ListedEntry, namesAllKeys } from './lines.ts';
+import { type ListedEntry, namesAllKeys } from './lines.ts';
 import type { ChangeListing } from './listing.ts';
 import { searchOf } from './query.ts';
 
@@ -35,7 +37,7 @@ export async function withAllKeys(
   const complete = await mapInParallel(entries, CONCURRENT_READS, async (entry) => {
     const isKnown =
       namesAllKeys(entry) && !checked.has(entry) && !(entry.isNet && needsExact(entry));
-    if (isKnown || countChanges(entry) > MAX_ENTRY_CHANGES) return entry;
+    if (isKnown || keyCount(entry) > MAX_ENTRY_CHANGES) return entry;
     const input = { clusterId, filter, revision: entry.revision, maxChanges: MAX_ENTRY_CHANGES };
     const { atMs, netSince } = entry;
     return { ...(await client.call('history.entry', input)), atMs, netSince };
@@ -44,7 +46,7 @@ export async function withAllKeys(
   const matching = await mapInParallel(complete, CONCURRENT_READS, (entry) =>
     withMatchingKeys(target, listing, entry),
   );
-  return matching.filter((entry) => countChanges(entry) > 0);
+  return matching.filter((entry) => keyCount(entry) > 0);
 }
 
 /** A page lists a transaction with all its keys if one of them matches. */
@@ -53,7 +55,7 @@ async function withMatchingKeys(
   listing: ChangeListing,
   entry: ListedEntry,
 ): Promise<ListedEntry> {
-  if (countChanges(entry) === 1 || !namesAllKeys(entry)) return entry;
+  if (keyCount(entry) === 1 || !namesAllKeys(entry)) return entry;
   const search = searchOf(listing.query);
   const results: (boolean | null)[] = [];
   for (let first = 0; first < entry.changes.length; first += MAX_MATCHED_CHANGES) {

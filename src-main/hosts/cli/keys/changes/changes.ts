@@ -1,18 +1,13 @@
 /** Implements `raftdeck keys changes`. */
+
+import { keyCount } from '#common/changes/run-rules.ts';
 import { MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import { MAX_SUMMARIES } from '#contract/history/history.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import { columnsOf } from '../../output/terminal.ts';
 import { type ClusterFlags, type Target, withCluster } from '../../target/cluster.ts';
 import { withAllKeys } from './all-keys.ts';
-import {
-  countChanges,
-  entryJson,
-  formatTime,
-  keyLines,
-  type ListedEntry,
-  terminalLine,
-} from './lines.ts';
+import { entryJson, formatTime, keyLines, type ListedEntry, terminalLine } from './lines.ts';
 import { ChangeListing, countRevisions, describeOmissions, mayLackChanges } from './listing.ts';
 import { type FilterFlags, hasNamedRange, queryOf } from './query.ts';
 import { parseRevisions, spanOf } from './revisions.ts';
@@ -84,7 +79,7 @@ async function print(
     const listed = page.entries.slice(0, limit - printed.lines);
     const entries =
       namesAll || words.length > 0
-        ? await withAllKeys(target, listing, listed, (entry) => countChanges(entry) > 1)
+        ? await withAllKeys(target, listing, listed, (entry) => keyCount(entry) > 1)
         : listed;
     for (const { atMs } of entries) {
       layout.timeChars = Math.max(layout.timeChars, formatTime(atMs).length);
@@ -115,7 +110,7 @@ async function withSummaries(
   { client, clusterId }: Target,
   entries: readonly ListedEntry[],
 ): Promise<ListedEntry[]> {
-  const single = entries.filter((entry) => countChanges(entry) === 1);
+  const single = entries.filter((entry) => keyCount(entry) === 1);
   const small = single.filter(({ valueBytes = 0 }) => valueBytes <= MAX_SUMMARY_VALUE_BYTES);
   const changes = small.flatMap((entry) =>
     entry.changes.map(({ key, revision }) => ({ key, revision })),

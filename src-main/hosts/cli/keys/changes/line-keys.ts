@@ -1,6 +1,7 @@
 /** Finds the keys of one revision that its piped lines stand for, so that `keys revert -` writes exactly those. */
 import { startsWith } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { keyCount } from '#common/changes/run-rules.ts';
 import { displayText } from '#common/escapes.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import {
@@ -11,7 +12,7 @@ import {
 } from '#contract/history/history.ts';
 import { suggest } from '../../suggested-command.ts';
 import { type EscapeOptions, formatBytes, keyArgument } from '../escaping.ts';
-import { countChanges, namesAllKeys } from './lines.ts';
+import { namesAllKeys } from './lines.ts';
 import { type PipedLine, printedForms, type SeveralKeys } from './piped-lines.ts';
 
 const MAX_QUOTED_CHARS = 80;
@@ -117,7 +118,7 @@ function chooseEntire(
   const coversAll = ({ several }: PipedLine) =>
     several?.counts !== undefined &&
     entry.changes.every(({ key }) => several.counts?.(key)) &&
-    (several.isNet || several.count >= countChanges(entry));
+    (several.isNet || several.count >= keyCount(entry));
   if (lines.some(coversAll)) return { changes: null, filteredLines: 0 };
   throw inseparable(entry, lines[0] as PipedLine, null, rules);
 }

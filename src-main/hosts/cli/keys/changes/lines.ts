@@ -1,4 +1,6 @@
 /** Formats an entry of the history as lines of `keys changes`. `piped-lines.ts` reads such a line again. */
+
+import { keyCount } from '#common/changes/run-rules.ts';
 import { displayText } from '#common/escapes.ts';
 import { formatSize } from '#common/sizes.ts';
 import type { CompareSummary } from '#contract/compare/compare.ts';
@@ -27,12 +29,8 @@ export interface LineLayout extends EscapeOptions {
   timeChars: number;
 }
 
-export function countChanges({ counts }: HistoryEntry): number {
-  return counts.created + counts.changed + counts.deleted;
-}
-
 export function namesAllKeys(entry: HistoryEntry): boolean {
-  return entry.changes.length === countChanges(entry);
+  return entry.changes.length === keyCount(entry);
 }
 
 export function formatTime(atMs: number | null): string {
@@ -54,7 +52,7 @@ export function terminalLine(entry: HistoryEntry, layout: LineLayout, columns: n
  * because grep would drop a line of its own, and `keys revert` sees neither the warnings nor the exit code.
  */
 export function keyLines(entry: ListedEntry, layout: LineLayout): string {
-  const total = countChanges(entry);
+  const total = keyCount(entry);
   const end = entry.netSince === undefined ? '\n' : `  (net change since ${entry.netSince})\n`;
   if (total === 1 || !namesAllKeys(entry)) return revisionLine(entry, layout, 0) + end;
   const start = startOf(entry, layout);
@@ -66,7 +64,7 @@ export function keyLines(entry: ListedEntry, layout: LineLayout): string {
 }
 
 function revisionLine(entry: HistoryEntry, layout: LineLayout, maxKeys: number): string {
-  const isSingle = countChanges(entry) === 1;
+  const isSingle = keyCount(entry) === 1;
   const keys = isSingle ? describeOne(entry, layout) : describeSeveral(entry, layout, maxKeys);
   return [startOf(entry, layout), eventOf(entry).padEnd('changed'.length), ...keys].join('  ');
 }
@@ -138,7 +136,7 @@ function describeOne({ changes, summary }: HistoryEntry, escaping: EscapeOptions
 function describeSeveral(entry: HistoryEntry, layout: LineLayout, maxKeys: number): string[] {
   const { changes, counts, isNet } = entry;
   const names = changes.slice(0, maxKeys).map(({ key }) => formatBytes(key, layout));
-  const total = countChanges(entry);
+  const total = keyCount(entry);
   const more = total > names.length ? ` and ${total - names.length} more` : '';
   const kinds = kindsOf(entry).map((kind) => `${counts[kind]} ${kind}`);
   const parts = kinds.length > 1 ? `: ${kinds.join(', ')}` : '';

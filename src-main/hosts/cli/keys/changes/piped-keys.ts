@@ -2,6 +2,7 @@
 
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { keyCount } from '#common/changes/run-rules.ts';
 import { sharedPrefix } from '#common/keys/folders.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import {
@@ -14,7 +15,7 @@ import type { Target } from '../../target/cluster.ts';
 import type { EscapeOptions } from '../escaping.ts';
 import { withAllKeys } from './all-keys.ts';
 import { chooseKeys, type LineRules } from './line-keys.ts';
-import { countChanges, namesAllKeys } from './lines.ts';
+import { namesAllKeys } from './lines.ts';
 import type { ChangeListing } from './listing.ts';
 import type { PipedLine } from './piped-lines.ts';
 import type { NamedRevisions } from './revisions.ts';
@@ -81,7 +82,7 @@ export async function chooseParts(
     const isOverwritten = ({ key }: KeyChange) => overwrites.some((one) => equalBytes(one, key));
     const hidden = net.has(entry.revision) ? entry.changes.filter(isOverwritten) : [];
     const part = [...new Set([...changes, ...hidden])];
-    const unpiped = countChanges(entry) - part.length;
+    const unpiped = keyCount(entry) - part.length;
     result.unpiped += unpiped;
     // The app reads a large revision itself, because the keys of many such revisions do not fit into one request.
     const isEntire =

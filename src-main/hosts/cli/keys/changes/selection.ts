@@ -1,5 +1,6 @@
 /** Turns the listing of a query into the selection of a revert. */
 import { CodedError } from '#base/errors.ts';
+import { keyCount } from '#common/changes/run-rules.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import {
   type ChangeKind,
@@ -13,7 +14,7 @@ import {
 import type { Output } from '../../output/output.ts';
 import type { Target } from '../../target/cluster.ts';
 import { StatusLine } from '../bulk/status-line.ts';
-import { countChanges, type ListedEntry } from './lines.ts';
+import type { ListedEntry } from './lines.ts';
 import { ChangeListing, countRevisions, describeOmissions, type Omissions } from './listing.ts';
 import { chooseParts, type NamedKeys } from './piped-keys.ts';
 import type { ChangeQuery } from './query.ts';
@@ -58,7 +59,7 @@ export async function select(
     const part = parts.get(entry.revision);
     const keys = (part ?? entry.changes.slice(0, MAX_CHANGES_NAMED)).map(({ key }) => key);
     // A net change only locates its revision, whose keys the revert reads itself.
-    const isExact = !entry.isNet && !omissions.isUnconfirmed && countChanges(entry) === keys.length;
+    const isExact = !entry.isNet && !omissions.isUnconfirmed && keyCount(entry) === keys.length;
     const hasAllKeys = part !== undefined || isExact;
     const sources = named.lines.get(entry.revision) ?? (part === undefined ? [] : [entry]);
     const netSince = sources.find((one) => one.netSince !== undefined)?.netSince;

@@ -49,6 +49,8 @@ export interface ClusterFlags
   isScan?: boolean;
   /** The ETCDCTL_ variables. Defaults to those of the process. */
   env?: NodeJS.ProcessEnv;
+  /** Replaces `env` if its ETCDCTL_ENDPOINTS names this cluster. */
+  envIfNamed?: NodeJS.ProcessEnv;
   /** Called with the saved cluster that the flags select, before connecting to it. */
   onSaved?: (cluster: ClusterSummary) => void;
   /** The command reports the cluster's identity itself, before its work instead of afterwards. */

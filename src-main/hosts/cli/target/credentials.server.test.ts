@@ -145,6 +145,19 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
       ETCDCTL_ENDPOINTS: staging.address.replace('127.0.0.1', 'localhost'),
     };
     expect(await put('/named', ['--cluster', 'staging'], named)).toMatchObject({ code: 0 });
+    const limited = { ETCDCTL_USER: 'somebody:word', ETCDCTL_ENDPOINTS: remote.address };
+    const copy = [
+      'keys',
+      'copy',
+      '/named',
+      '--cluster',
+      'staging',
+      ...ROOT,
+      '--to-cluster',
+      'saved',
+    ];
+    expect(await run(copy, limited)).toMatchObject({ code: 1, stdout: '' });
+    expect(await run([...copy, '--to', '/app/named'], limited)).toMatchObject({ code: 0 });
     // Without the variables, this command would run as the saved root.
     const refused = await put('/gained', ['--cluster', 'saved'], named);
     expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('not for this one') });

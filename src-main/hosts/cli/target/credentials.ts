@@ -68,7 +68,7 @@ function loginOf(user = '', password = ''): Login | undefined {
   }
   throw new UsageError(
     `there is no password for ${user}`,
-    'set ETCDCTL_PASSWORD, or add :password',
+    'add :password, or set ETCDCTL_PASSWORD unless ETCDCTL_ENDPOINTS names another cluster',
   );
 }
 

@@ -20,12 +20,16 @@ type SavedIdentity = Pick<ClusterSummary, 'user' | 'tls' | 'certificates' | 'via
 
 /** Returns the credentials of a command for these etcd endpoints. Throws UsageError. */
 export function etcdCredentials(
-  flags: CredentialFlags & { env?: NodeJS.ProcessEnv },
+  flags: CredentialFlags & { env?: NodeJS.ProcessEnv; envIfNamed?: NodeJS.ProcessEnv },
   endpoints: readonly string[],
   saved?: SavedIdentity,
 ): Credentials {
   requireTls(flags, endpoints);
-  return credentialsOf(flags, applicableEnv(flags.env ?? process.env, flags, endpoints, saved));
+  const { env = process.env, envIfNamed = {} } = flags;
+  const isNamed =
+    envIfNamed.ETCDCTL_ENDPOINTS &&
+    !namesOtherCluster(envIfNamed, endpoints, saved?.via !== undefined);
+  return credentialsOf(flags, applicableEnv(isNamed ? envIfNamed : env, flags, endpoints, saved));
 }
 
 /**

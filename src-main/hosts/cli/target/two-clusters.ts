@@ -27,7 +27,8 @@ export function hasSecondCluster(flags: SecondClusterFlags): boolean {
 
 /**
  * Runs `work` with both clusters, which are one connection if no second cluster is named. The second never receives the
- * first one's credentials, so the ETCDCTL_ variables do not apply to it, nor the CONSUL_ ones if the first is Consul.
+ * first one's credentials, so the ETCDCTL_ variables apply to it only if they name its address, and the CONSUL_ ones
+ * only if the first is not Consul.
  */
 export function withBothClusters<T>(
   flags: SecondClusterFlags,
@@ -53,6 +54,7 @@ export function withBothClusters<T>(
     env,
     keeps,
   };
+  if (!flags.toUser && !flags.toCert) second.envIfNamed = process.env;
   if (flags.toUser?.includes(':')) second.env = {};
   else if (flags.toUser && !(flags.toPassword || env.ETCDCTL_PASSWORD)) {
     const hint = 'set RAFTDECK_TO_PASSWORD, or add :password';

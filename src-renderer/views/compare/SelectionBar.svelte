@@ -40,7 +40,7 @@ const countText = $derived.by(() => {
     {#each wording.directions as direction (direction.to)}
       <Button
         variant={isMarked && direction.to === 'right' && !wording.clusters.left?.kubernetes ? 'primary' : 'default'}
-        disabled={direction.refusal !== null}
+        disabled={direction.refusal !== null || result.marked?.keys === 0}
         title={direction.refusal ?? undefined}
         testid="compare-apply-{direction.to}"
         onclick={() => onapply(direction)}>{isMarked ? direction.label : direction.allLabel}</Button

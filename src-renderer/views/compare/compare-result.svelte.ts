@@ -85,7 +85,7 @@ export class CompareResult {
     this.#scan.run(client, 'compare.run', sides, {
       onLatest: ({ isDone }) => {
         if (!isDone) return;
-        this.setMarks(this.marks);
+        this.#countMarks(this.marks);
         void this.#load(0).then(onsettled);
       },
       onEnd: onsettled,
@@ -168,11 +168,17 @@ export class CompareResult {
     this.scroll.topPx = 0;
     this.opened = null;
     this.#listedWith = marks.earlier;
-    this.setMarks(marks);
+    this.#countMarks(marks);
     if (this.isDone) void this.#load(0);
   }
 
+  /** Takes the user's change. If it leaves no key selected, the buttons apply to all listed keys again. */
   setMarks(marks: Marks): void {
+    this.#countMarks(marks, () => (this.marks = new Marks()));
+  }
+
+  /** A selection whose keys no longer differ stays, so that a refresh does not turn it into "all". */
+  #countMarks(marks: Marks, onEmpty?: () => void): void {
     this.marks = marks;
     this.marked = null;
     this.#counting.abort();
@@ -183,8 +189,8 @@ export class CompareResult {
     Promise.all([this.#count(marks, signal), hidden]).then(
       ([keys, hidden]) => {
         if (signal.aborted) return;
-        if (keys > 0) this.marked = { keys, hidden };
-        else this.marks = new Marks();
+        if (keys === 0 && onEmpty) onEmpty();
+        else this.marked = { keys, hidden };
       },
       (error: unknown) => this.#fail(error, signal),
     );

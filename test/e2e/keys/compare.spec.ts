@@ -119,6 +119,18 @@ test('a selection in Compare survives other tabs and filters, and only it is app
     [`${to}payments/timeout-ms`]: 'live',
     [`${to}search/replicas`]: 'staged',
   });
+
+  // The only selected key stops differing, and the button must not become "Apply all".
+  await page.getByRole('tab', { name: 'All' }).click();
+  await filter.fill('cart');
+  await expect(rows).toHaveText([/cart/]);
+  await rows.first().getByRole('checkbox').check();
+  await expect(bar).toHaveText('1 selected');
+  await filter.fill('');
+  await client.put(`${to}cart/log-level`, 'staged');
+  await page.getByTestId('compare-refresh').click();
+  await expect(bar).toHaveText('0 selected');
+  await expect(page.getByTestId('compare-apply-right')).toBeDisabled();
 });
 
 test(

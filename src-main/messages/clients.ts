@@ -92,8 +92,8 @@ export const clientsMessage = defineMessages('clients', {
     zh: '请在运行该集群的机器上连接 127.0.0.1，而不是其客户端主机地址。',
   },
   noRecorder: {
-    en: 'member {name} cannot report its clients and requests',
-    zh: '成员 {name} 无法报告其客户端和请求',
+    en: 'member {name} is not a Raftdeck node, so it cannot report its clients and requests',
+    zh: '成员 {name} 不是 Raftdeck 节点，无法报告其客户端和请求',
   },
   noRecorderHint: {
     en: 'Run your client against a local cluster of Raftdeck nodes.',

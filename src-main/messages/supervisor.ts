@@ -186,8 +186,8 @@ export const supervisorMessage = defineMessages('supervisor', {
     zh: '{url} 上的服务器不是用节点 {node} 的参数启动的，因此 Raftdeck 不使用它',
   },
   otherServerHint: {
-    en: 'Stop that server, or make your wrapper pass all its arguments on to etcd. To use the server as it is, add it as a connection: raftdeck connections add NAME --endpoints {url}',
-    zh: '请停止该服务器，或让包装脚本把全部参数传给 etcd。如需直接使用该服务器，请将其添加为连接：raftdeck connections add NAME --endpoints {url}',
+    en: 'Stop that server or make your wrapper pass all its arguments on to etcd, and then stop and start this cluster, which is kept. To use the server instead, remove this cluster, run the server yourself, and add it as a connection: raftdeck connections add NAME --endpoints {url}',
+    zh: '请停止该服务器或让包装脚本把全部参数传给 etcd，然后停止并重新启动此集群（集群已保留）。如需改用该服务器，请移除此集群，自行运行该服务器，并将其添加为连接：raftdeck connections add NAME --endpoints {url}',
   },
   noFreePorts: {
     en: 'cannot find {count} consecutive free ports starting at {from}',

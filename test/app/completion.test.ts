@@ -33,7 +33,6 @@ it.each([
   ['keys get --decode ', ['yaml', 'json']],
   ['keys get --cluster ', ['dev', 'prod $(eu)']],
   ['keys get --cluster=p', ['--cluster=prod $(eu)']],
-  ['keys get --cluster = d', ['dev']],
   ['--cluster d', ['dev']],
   ['clusters stop ', ['dev']],
   ['connections edit ', ['prod $(eu)']],

@@ -44,14 +44,6 @@ export const historyMessage = defineMessages('history', {
     en: 'Open an earlier snapshot to restore them.',
     zh: '如需恢复，请打开更早的快照。',
   },
-  intermediateValue: {
-    en: '{key} would get the value of revision {revision}, which is inside the range but is not selected, because the history is too large to list every change',
-    zh: '{key} 将得到修订版本 {revision} 的值；由于历史过大，无法列出全部变更，该修订版本虽在范围内却未被选中',
-  },
-  intermediateValueHint: {
-    en: 'Nothing was changed. Revert the range itself with --prefix, or list every change with --replay.',
-    zh: '未做任何更改。请使用 --prefix 还原整个范围，或使用 --replay 列出全部变更。',
-  },
   previewOutdated: {
     en: 'the cluster’s history no longer matches the preview',
     zh: '集群的历史与预览不再一致',

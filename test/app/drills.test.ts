@@ -139,7 +139,7 @@ describe.runIf(hasEtcd)('the commands', inFull, () => {
       const cluster = await TestCluster.start({ engine: 'etcd' });
       onTestFinished(() => cluster.dispose());
       const { client, clientUrl } = cluster.at(0);
-      const drills = [1, 2, 3].map(rewritingDrill);
+      const drills = [1, 2, 3].map((seed) => rewritingDrill(seed));
       const logs = await stage(client, store, drills);
       const env = { RAFTDECK_DATA_DIR: join(await tempDir(), 'data') };
       const keys = (args: string[], input?: string) =>

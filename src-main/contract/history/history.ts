@@ -56,8 +56,8 @@ const selectedRevision = z
     /** Exactly these keys are reverted, so the revision need not be read again. They may be a part of its keys. */
     hasAllKeys: z.boolean().optional(),
     /**
-     * The selection is meant to reach back to this revision, but may lack earlier changes of these keys. The revert fails
-     * if one of them would get a value that was written since.
+     * The selection is meant to reach back to this revision, but may lack earlier changes of these keys. The preview
+     * reports those that would get a value that was written since.
      */
     netSince: changeRevision.optional(),
   })
@@ -405,6 +405,8 @@ export interface RevertCheck extends UndoCheck {
   maybeTerminating?: number;
   /** Restored keys that may have been deleted again on purpose, because the later history is too expensive to read. */
   unchecked?: number;
+  /** The keys that would get a value from inside the range of `netSince`, and the first of them with that value's revision. */
+  intermediate?: { count: number; key: Uint8Array; revision: number } | undefined;
   /** Keys that have or had a lease. They are reverted only with `includesLeased`. */
   leased: number;
   /** The revision and the hash of the finished preview, to pass to `history.revert`. */

@@ -2,7 +2,6 @@
 
 import { createHash } from 'node:crypto';
 import { compareBytes } from '#base/bytes.ts';
-import { displayBytes } from '#common/escapes.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { RevertCheck, RevertVerdict } from '#contract/history/history.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
@@ -68,6 +67,7 @@ export async function* checkRevert(
   const keys: PlannedKey[] = [];
   const total = new Set(plan.changes.map(({ key }) => nameOf(key))).size;
   const netSince = netSinceByKey(input, plan);
+  let intermediate: RevertCheck['intermediate'];
   const totals = () => ({ ...counts, sample: [...sample], checkedAt, scanned: keys.length, total });
   const verdictOf = ({ key, verdict }: KeyRevert): RevertVerdict =>
     (verdict === 'restore' || verdict === 'delete') && !role.keys.canWrite(key)
@@ -84,7 +84,10 @@ export async function* checkRevert(
     if (reverted.isLeased && reverted !== forced) counts.leased += 1;
     if (verdict !== 'restore' && verdict !== 'delete' && verdict !== 'leased') counts[verdict] += 1;
     if (change === null || (verdict === 'unwritable' && input.skipsUnwritable)) continue;
-    requireOutsideRange(reverted, netSince.get(nameOf(key)));
+    if (reverted.valueRevision >= (netSince.get(nameOf(key)) ?? Number.POSITIVE_INFINITY)) {
+      intermediate ??= { count: 0, key, revision: reverted.valueRevision };
+      intermediate.count += 1;
+    }
     role.noteWrite(key);
     if (losesLease) counts.permanent += 1;
     if (isUnchecked) counts.unchecked += 1;
@@ -99,7 +102,7 @@ export async function* checkRevert(
   const verdict = role.verdict();
   const digest = hash.digest('hex');
   previewed.keep({ ...revert, digest }, plan, keys);
-  yield { ...totals(), isDone: true, digest, ...verdict };
+  yield { ...totals(), isDone: true, digest, intermediate, ...verdict };
 }
 
 /** Yields the previewed changes. It throws at the end if they differ from the preview, so stage them before writing. */
@@ -136,16 +139,6 @@ function netSinceByKey(
       byKey.set(nameOf(key), Math.min(since, byKey.get(nameOf(key)) ?? since));
   }
   return byKey;
-}
-
-function requireOutsideRange(
-  { key, valueRevision }: KeyRevert,
-  netSince: number | undefined,
-): void {
-  if (netSince === undefined || valueRevision < netSince) return;
-  const values = { key: displayBytes(key), revision: valueRevision };
-  const hint = historyMessage('intermediateValueHint');
-  throw failure('FailedPrecondition', historyMessage('intermediateValue', values), hint);
 }
 
 async function startPlan(

@@ -189,19 +189,21 @@ export function generateDrill(seed: number): Drill {
 }
 
 /** Returns a drill whose script writes each of three keys 50 times, which is more often than net changes list. */
-export function rewritingDrill(seed: number): Drill {
+export function rewritingDrill(seed: number, deletesAfterwards = false): Drill {
   const drill = generateDrill(seed);
   const prefix = `/${drill.team}/`;
   const old = ['a', 'b', 'c'].map((name) => ({ key: prefix + name, value: 'good' }));
   const rounds = Array.from({ length: 50 }, (_, i) =>
     old.map(({ key }): Request => [{ key, value: `bad-${i + 1}` }]),
   );
+  const deletions = old.map(({ key }): Request => [{ key, value: null }]);
+  const created = [{ key: `${prefix}first`, value: 'junk' }];
   return {
     ...drill,
     kind: 'overwriting script',
     keys: { old, recent: [], new: [] },
     past: [],
-    accident: rounds.flat(),
+    accident: deletesAfterwards ? [created, ...rounds.flat(), ...deletions] : rounds.flat(),
     pause: 1,
     batchSize: 1,
     retired: [],

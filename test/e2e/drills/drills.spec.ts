@@ -36,9 +36,13 @@ async function hideKeys(dataDir: string, clusterId: string, prefixes: string[]):
   await client.close();
 }
 
-for (const store of [STORES[0], STORES[2]] as Store[]) {
+for (const [store, areDeleted] of [
+  [STORES[0], false],
+  [STORES[2], false],
+  [STORES[2], true],
+] as [Store, boolean][]) {
   test(
-    `keys that were rewritten 50 times get their earlier value in a ${store.name}`,
+    `keys that were rewritten 50 times${areDeleted ? ' and deleted' : ''} get their earlier value in a ${store.name}`,
     inFull,
     async ({ page }) => {
       test.skip(!hasEtcd, 'etcd was not found');
@@ -46,7 +50,7 @@ for (const store of [STORES[0], STORES[2]] as Store[]) {
       const etcd = await startMember('etcd');
       const client = new TestClient(etcd.clientUrl);
       try {
-        const drill = rewritingDrill(1);
+        const drill = rewritingDrill(1, areDeleted);
         await stage(client, store, [drill]);
         const expected = await readStore(client);
         await addRemote(page, etcd.address);
@@ -73,13 +77,14 @@ for (const store of [STORES[0], STORES[2]] as Store[]) {
           await id('history-replay').click();
           await id('replay-confirm').click();
           // The replay pauses after 100 changes, and the net changes before them are listed again.
-          await expect(id('history-entry').nth(3)).toBeVisible();
+          await expect(id('history-entry').nth(5)).toBeVisible();
           await expect(id('history-replay')).toBeEnabled();
           await previewAll();
         }
         await expect(id('revert-run')).toBeEnabled();
         await id('revert-run').click();
         await id('bulk-outcome').waitFor();
+        expected.delete(`${drill.search.prefix}first`);
         for (const { key } of drill.keys.old) expected.set(key, 'good');
         expect(await readStore(client)).toEqual(expected);
       } finally {

@@ -147,7 +147,7 @@ export class EventLog {
     return this.#readOlder(async () => {
       const replay = new AbortController();
       this.replay = replay;
-      const busy = this.shown?.entries.filter(({ hidesEarlier }) => hidesEarlier) ?? [];
+      const busy = this.shown?.entries.filter(mayHideWrites) ?? [];
       try {
         for (let found = 0; found < REPLAY_ENTRIES && this.net !== null && !this.isReplaced;) {
           found += await this.#replayStep(this.net, known, replay.signal);
@@ -162,7 +162,7 @@ export class EventLog {
   }
 
   /**
-   * A replay that pauses may have replaced the only row of a busy key. The remaining net changes are then read again,
+   * A replay that pauses may have replaced the only row of a busy or deleted key. The remaining net changes are then read again,
    * so that they have the key's next write, which shows that earlier ones are still missing.
    */
   async #relistNet(busy: readonly HistoryEntry[], known: readonly RevisionSpan[]): Promise<void> {
@@ -285,6 +285,10 @@ export class EventLog {
     if (page.newest < (known?.newest ?? 0)) this.isReplaced = true;
     return !this.isReplaced;
   }
+}
+
+function mayHideWrites({ isNet, hidesEarlier, counts }: HistoryEntry): boolean {
+  return isNet === true && (hidesEarlier === true || counts.deleted > 0);
 }
 
 /** Returns the revision before the known span that contains this one, if there is such a span. */

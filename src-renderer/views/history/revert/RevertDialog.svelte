@@ -112,8 +112,8 @@ const command = $derived.by(() => {
       <p class="t-warn" data-testid="revert-skipped">{run.isOver ? w('kept', { n: skipped }) : w('changedAgain', { n: changedAgain ?? 0 })}</p>
     {/if}
     {#if run.isOver ? changedAgain : total}<RevertedKeys run={revert} revision={target.revision} check={revert.check} />{/if}
-    {#if target.hidingCount && count > 0 && !run.isOver}
-      <p class="t-warn" data-testid="revert-unlisted">{w('hidesEarlier', { n: target.hidingCount })}</p>
+    {#if revert.hidingCount > 0 && count > 0 && !run.isOver}
+      <p class="t-warn" data-testid="revert-unlisted">{w('hidesEarlier', { n: revert.hidingCount })}</p>
       <Checkbox checked={revert.acceptsUnlisted} testid="revert-accept-unlisted" onchange={(isOn) => { revert.acceptsUnlisted = isOn; }}>{w('acceptUnlisted')}</Checkbox>
     {/if}
     {#if partial}<p class="t-warn" data-testid="revert-partial">{w('partial', { n: partial })}</p>{/if}

@@ -64,6 +64,11 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
     this.startCheck();
   }
 
+  /** The number of selected changes whose previous value may be from the middle of the accident. */
+  get hidingCount(): number {
+    return (this.#target.hidingCount ?? 0) + (this.check?.intermediate?.count ?? 0);
+  }
+
   get overwrittenKeys(): HistoryFilter['prefix'][] {
     return [...this.#overwrites.values()];
   }
@@ -99,7 +104,7 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   }
 
   protected get writes(): number {
-    const isUnconfirmed = Boolean(this.#target.hidingCount) && !this.acceptsUnlisted;
+    const isUnconfirmed = this.hidingCount > 0 && !this.acceptsUnlisted;
     return this.#hasUnwritable || isUnconfirmed ? 0 : keysWritten(this.check);
   }
 

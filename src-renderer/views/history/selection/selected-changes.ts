@@ -25,6 +25,12 @@ export function targetOf(
   );
   const selection = [...distinct.values()].sort((a, b) => b.revision - a.revision);
   const isSeveral = selection.length > 1;
+  // Net changes list no write of a key that was deleted afterwards.
+  const netUpTo = model.filter.onlyDeletions ? 0 : (model.log?.net?.upTo ?? 0);
+  for (const { entry } of rows) {
+    const one = entry?.counts.deleted ? distinct.get(entry.revision) : undefined;
+    if (one !== undefined && one.revision <= netUpTo) one.netSince = selection.at(-1)?.revision;
+  }
   const start = (selection.at(-1)?.revision ?? 0) - reachOf(selection);
   return {
     revision: selection[0]?.revision ?? 0,

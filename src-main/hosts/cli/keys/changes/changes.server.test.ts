@@ -487,6 +487,20 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       expect(await stored()).toEqual(before);
     });
 
+    it('refuses a value from the first of two ranges for a key that the second one lists', async () => {
+      await write({ '/n/between': '1' });
+      const last = await write({ '/n/busy': 'last' });
+      const ranges = [`${first}..${first + 42}`, `${last}..${last}`];
+      const before = await stored();
+      const refused = { code: 1, stdout: '', stderr: expect.stringContaining('inside the range') };
+      const { stdout } = await run(`changes /n/busy --rev ${ranges.join(' --rev ')}`);
+      expect(await pipe(stdout, 'revert - --yes')).toEqual(refused);
+      expect(await run(`revert ${ranges.join(' ')} --search /n/busy --yes`)).toEqual(refused);
+      expect(await stored()).toEqual(before);
+      expect((await run(`revert ${ranges.join(' ')} --yes`)).code).toBe(0);
+      expect(await stored()).toEqual({ '/n/a': 'good', '/n/b': 'good', '/n/between': '1' });
+    });
+
     it('reverts the piped lines of an incomplete list whose values precede the range', async () => {
       await write({ '/n/b': null });
       const { stdout } = await run(`changes /n/ --rev ${first + 1}..`);

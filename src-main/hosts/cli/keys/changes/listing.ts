@@ -142,7 +142,7 @@ export class ChangeListing {
       const pages = [page, ...missed];
       const entries = pages.flatMap((one) => one.entries).filter((one) => this.#spanOf(one));
       entries.sort((a, b) => b.revision - a.revision);
-      if (replayed === null) this.#markGaps(entries, page);
+      if (replayed === null) this.#markGaps(entries, group, page);
       for (const { revision } of entries) {
         if (revision <= (this.#period?.upTo ?? 0)) this.#maybeOlder.push(revision);
       }
@@ -196,15 +196,20 @@ export class ChangeListing {
     );
   }
 
-  /** Net changes lack the earlier writes of a busy key, and all writes of a key that was deleted afterwards. */
-  #markGaps(entries: readonly ListedEntry[], page: RevisionSpan): void {
+  /**
+   * Net changes lack the earlier writes of a busy key, and all writes of a key that was deleted afterwards. Those may be in
+   * any range of the group, because its ranges are listed together.
+   */
+  #markGaps(entries: readonly ListedEntry[], group: RevisionSpan, page: RevisionSpan): void {
     if (!hasNamedRange(this.query) || this.query.filter.onlyDeletions) return;
+    const first = this.spans.find(({ after, upTo }) => after >= group.after && upTo - after > 1);
+    const netSince = (first?.after ?? Number.POSITIVE_INFINITY) + 1;
     const oldestWrite = entries.findLast(({ counts }) => counts.created + counts.changed > 0);
     for (const entry of entries) {
       const { revision, hidesEarlier, counts } = entry;
-      const { after, upTo } = this.#spanOf(entry) as RevisionSpan;
-      if (revision === after + 1 || !(hidesEarlier || counts.deleted > 0)) continue;
-      entry.netSince = after + 1;
+      const { upTo } = this.#spanOf(entry) as RevisionSpan;
+      if (revision <= netSince || !(hidesEarlier || counts.deleted > 0)) continue;
+      entry.netSince = netSince;
       // A listed revision may have written the key too, so finding every revision does not prove the list complete.
       const mayBeHidden = hidesEarlier || revision > (oldestWrite?.revision ?? revision);
       if (mayBeHidden) this.#noteNet(Math.min(upTo, page.upTo));

@@ -111,6 +111,7 @@ async function readPreview(
 ): Promise<Pick<Preview, 'check' | 'keys' | 'notices'>> {
   const othersDeadlineMs = performance.now() + OTHERS_TIMEOUT_MS;
   const check = await checked(target, input, output);
+  requireNoIntermediate(check, flags);
   const { overwrites = [] } = input;
   const changedAgain = check.changedAgain ?? 0;
   // Only the complete list can show that a named key is not in it.
@@ -120,6 +121,16 @@ async function readPreview(
   const areOthersKnown = flags.dryRun || (await settlesWithin(remainingMs, otherChanges));
   const others = areOthersKnown ? await otherChanges : OTHERS_UNCHECKED;
   return { check, keys, notices: describeUnused(overwrites, keys, flags) + others };
+}
+
+function requireNoIntermediate({ intermediate }: RevertCheck, flags: RevertFlags): void {
+  if (intermediate === undefined) return;
+  const { key, revision } = intermediate;
+  throw new CodedError<ContractErrorCode>(
+    'FailedPrecondition',
+    `${formatBytes(key, flags)} would get the value of revision ${revision}, which is inside the range but not among its net changes; nothing was changed`,
+    { hint: 'revert the range itself with --prefix, or list every change with --replay' },
+  );
 }
 
 async function run(

@@ -43,7 +43,8 @@ it('continues with net changes without asking, and replays every change on reque
     if (ifExpensive !== 'once') throw expensive;
     return pageOf(1, upTo, [{ revision: 600 }, { revision: 500 }]);
   });
-  fake.answer('history.netPage', ({ upTo }) => pageOf(1, upTo, [{ revision: 600, isNet: true }]));
+  const net = { revision: 600, isNet: true, counts: { created: 0, changed: 1, deleted: 0 } };
+  fake.answer('history.netPage', ({ upTo }) => pageOf(1, upTo, [net]));
   const model = new HistoryModel(other.operations, queryOf({}));
   const ids = () => model.rows.map(({ id }) => id);
   await model.start({ nowMs: 0, visit: null, span: null, selected: 0 });

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { StreamInput } from '#contract/streams.ts';
 import type { WatchItem } from '#contract/watch/watch.ts';
@@ -186,6 +186,9 @@ describe('a watch', () => {
   });
 
   test('filters existing and new events by type and text', async () => {
+    // On a busy machine, the real clock can end the time slice of the search before its first event.
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+    onTestFinished(() => clock.mockRestore());
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened, batch(event(11, { name: 'a' }), event(12, { name: 'b', type: 'delete' })));

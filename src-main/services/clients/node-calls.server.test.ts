@@ -23,7 +23,7 @@ it('suggests a local cluster for a server that has no recorder', async () => {
     await calls.round(async () => void (await etcd.clients(url, Buffer.alloc(0))));
     await calls.settled();
     expect(calls.coverage()?.[0]?.problem).toMatchObject({
-      message: expect.stringContaining('member n1 cannot report its clients'),
+      message: expect.stringContaining('member n1 is not a Raftdeck node'),
       hint: 'Run your client against a local cluster of Raftdeck nodes.',
     });
   } finally {

@@ -382,7 +382,7 @@ describe('usage errors', () => {
       'pass their common prefix',
     ],
     [['list', '--endpoints', 'a b'], 1, '"a b" is not an endpoint', ''],
-    [['list', '--endpoints', 'a:1', '--user', 'me'], 2, 'no password for me', 'set ETCDCTL_'],
+    [['list', '--endpoints', 'a:1', '--user', 'me'], 2, 'no password for me', 'add :password'],
   ])('%j exits with code %i, the error "%s" and a hint', async (args, exitCode, message, hint) => {
     const { code, stdout, stderr } = await runInProcess([
       'keys',

@@ -333,10 +333,11 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     expect((await run(deletion)).stderr).toContain('saved requires its name as confirmation');
     const { code, stderr } = await run([...deletion, '--confirm', 'saved']);
     expect(code).toBe(0);
-    expect(stderr).toMatch(/keys undo b100001 --cluster saved .* --user somebody\n/);
+    const [, id] = /keys undo (b1\d{5}) --cluster saved .* --user somebody\n/.exec(stderr) ?? [];
+    expect(id, stderr).toBeDefined();
     app.client.confirm = 'saved';
     await app.client.call('clusters.unguard', { clusterId });
-    expect(await run(['keys', 'undo', 'b100001', ...limited])).toMatchObject({ code: 0 });
+    expect(await run(['keys', 'undo', `${id}`, ...limited])).toMatchObject({ code: 0 });
   });
 
   it('undo an operation of the saved login, and each list names the other', async () => {

@@ -58,6 +58,8 @@ export interface StoredMember {
 export interface CheckedSnapshot {
   revision: number;
   keys: number;
+  /** The number of keys without a lease. */
+  permanentKeys: number;
   etcdVersion: string | null;
   members: StoredMember[];
   /** NOSPACE or CORRUPT. */

@@ -35,21 +35,23 @@ export function checkScanned(scanned: Scanned, fd: number): CheckedSnapshot {
   const roots = [meta.rootPage, ...reader.buckets().buckets.values()];
   if (!roots.every((root) => isOrdered(reader, root))) throw scanFailure('damaged');
   const { revision } = getRevisions(scanned);
-  const keys = countKeys(scanned.versions);
-  return { revision, keys, etcdVersion, members: [...members.values()], alarms: [...alarms] };
+  const counts = countKeys(scanned.versions);
+  return { revision, ...counts, etcdVersion, members: [...members.values()], alarms: [...alarms] };
 }
 
-/** Returns the number of keys whose newest version is not a deletion. */
-function countKeys(versions: Versions): number {
-  const exists = new Uint8Array(versions.keys.count);
-  let count = 0;
-  for (let row = 0; row < versions.count; row++) {
+/** Counts the keys whose newest version is not a deletion. */
+function countKeys(versions: Versions): Pick<CheckedSnapshot, 'keys' | 'permanentKeys'> {
+  const isCounted = new Uint8Array(versions.keys.count);
+  const counts = { keys: 0, permanentKeys: 0 };
+  for (let row = versions.count - 1; row >= 0; row--) {
     const id = versions.keyId.get(row);
-    const now = versions.isPut(row) ? 1 : 0;
-    count += now - (exists[id] as number);
-    exists[id] = now;
+    if (isCounted[id]) continue;
+    isCounted[id] = 1;
+    if (!versions.isPut(row)) continue;
+    counts.keys++;
+    if (versions.lease(row) === 0n) counts.permanentKeys++;
   }
-  return count;
+  return counts;
 }
 
 /**

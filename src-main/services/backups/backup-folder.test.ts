@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { Lineage } from '#base/snapshot-reports.ts';
 import { BackupFolder } from './backup-folder.ts';
-import { prune } from './prune.ts';
+import { type Evidence, prune as pruneWith } from './prune.ts';
 
 const DAY_MS = 86_400_000;
 let dir = '';
@@ -14,6 +14,12 @@ beforeEach(async () => {
   dir = await mkdtemp(join(tmpdir(), 'raftdeck-backups-'));
 });
 afterEach(() => rm(dir, { recursive: true }));
+
+/** All backups have the same number of keys. */
+function prune(folder: BackupFolder, latest: string, keep: number, compare: Evidence['compare']) {
+  const evidence = { compare, originOf: () => undefined, countPermanentKeys: async () => 1 };
+  return pruneWith(folder, latest, keep, evidence);
+}
 
 async function add(folder: BackupFolder, day: number): Promise<string> {
   const partial = await folder.prepare(Date.now());
@@ -97,6 +103,25 @@ it.each([
     return lineage;
   });
   expect([needsAcceptance, warnings.length > 0]).toEqual([isKept, isKept]);
+});
+
+it.each([
+  [[10, 10, 10, 5], 1],
+  [[10, 10, 10, 4], 0],
+  [[0, 10, 0, 0], 0],
+  [[10, 8, 6, 4], 0],
+  [[1, 1, 1, 0], 0],
+  [[0, 0, 0, 0], 1],
+])('with the key counts %j, deletes %i of the backups', async (counts, deleted) => {
+  const folder = new BackupFolder(dir, 'prod', 'aa');
+  const files: string[] = [];
+  for (const day of counts.keys()) files.push(await add(folder, day));
+  const { needsAcceptance } = await pruneWith(folder, files[3] ?? '', 3, {
+    compare: async () => 'contains',
+    originOf: () => undefined,
+    countPermanentKeys: async (file) => counts[files.indexOf(file)] ?? Number.NaN,
+  });
+  expect([needsAcceptance, (await readdir(dir)).length]).toEqual([deleted === 0, 4 - deleted]);
 });
 
 it('lets an accepted history replace the old one gradually, but not a further one', async () => {

@@ -1,11 +1,7 @@
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Lineage } from '#base/snapshot-reports.ts';
 import type { SnapshotOrigin } from '#contract/storage/storage.ts';
-import { prepareDataDir } from '#supervisor/data-dir.ts';
-import { tempDir } from '#supervisor/testing/fixtures.ts';
-import { recordOrigin, refineLineage } from './origins.ts';
+import { refineLineage } from './origins.ts';
 
 const OLDER: SnapshotOrigin = {
   atS: 1_000,
@@ -30,12 +26,4 @@ it.each<[string, Lineage, Lineage, Partial<SnapshotOrigin>]>([
   ['a lower term', 'contains', 'contains', { term: 2 }],
 ])('with %s, the lineage "%s" becomes "%s"', (_, inferred, expected, change) => {
   expect(refineLineage(inferred, OLDER, { ...OLDER, ...change })).toBe(expected);
-});
-
-it('leaves a new data folder usable after recording the first origin', async () => {
-  const dataDir = join(await tempDir(), 'data');
-  const series = join(await tempDir(), 'raftdeck-prod');
-  await recordOrigin(dataDir, series, { file: `${series}-1.db`, origin: OLDER });
-  await prepareDataDir(dataDir, 'app');
-  expect((await readdir(dataDir)).sort()).toEqual(['backups', 'raftdeck.json']);
 });

@@ -1,43 +1,46 @@
-/** Deletes the backups beyond --keep, if the latest backup continues their history. */
+/** Deletes the backups beyond --keep, if the latest backup continues their history and has at least half their keys. */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { errorMessage } from '#base/errors.ts';
 import type { Lineage } from '#base/snapshot-reports.ts';
 import type { BackupFolder } from './backup-folder.ts';
+import type { SeriesRecord } from './series-record.ts';
 
 const NO_ORIGIN =
   'its Raft term is not recorded either, which is expected for the first backup after an upgrade from 0.3.0';
 
-/** Rejects if a file cannot be read. */
-type Compare = (older: string, newer: string) => Promise<Lineage>;
+export interface Evidence extends Pick<SeriesRecord, 'originOf' | 'countPermanentKeys'> {
+  /** Rejects if a file cannot be read. */
+  compare(older: string, newer: string): Promise<Lineage>;
+}
 
 export interface Pruned {
   deleted: string[];
   warnings: string[];
-  /** All backups were kept, because the history is not known to continue. */
+  /** All backups were kept, because the latest is not known to replace them. */
   needsAcceptance: boolean;
 }
 
-/** `latest` must be a good backup. `hasOrigin` returns whether the Raft term of a backup is recorded. */
+/** `latest` must be a good backup. */
 export async function prune(
   folder: BackupFolder,
   latest: string,
   keep: number,
-  compare: Compare,
-  hasOrigin: (backup: string) => boolean = () => true,
+  evidence: Evidence,
 ): Promise<Pruned> {
   const expired = await folder.expired(latest, keep);
   const ancestors = await folder.ancestors(latest);
-  const reason = await findBreak(ancestors, expired, latest, compare, hasOrigin).catch(
-    (error: unknown) => `cannot compare this backup with an older one: ${errorMessage(error)}`,
-  );
+  const reason = await findBreak(ancestors, expired, latest, evidence)
+    .then((found) => found ?? findShrinkage(ancestors, latest, evidence))
+    .catch(
+      (error: unknown) => `cannot compare this backup with an older one: ${errorMessage(error)}`,
+    );
   const pruned: Pruned = { deleted: [], warnings: [], needsAcceptance: false };
   if (reason !== null) {
     // An overlapping run deletes a backup only after it has verified that its own continues the history.
     if (!existsSync(latest)) return pruned;
-    if (!ancestors.every((path) => existsSync(path)))
-      return prune(folder, latest, keep, compare, hasOrigin);
+    if (!ancestors.every((path) => existsSync(path))) return prune(folder, latest, keep, evidence);
     return { deleted: [], warnings: [reason], needsAcceptance: true };
   }
   for (const path of expired) {
@@ -52,6 +55,22 @@ export async function prune(
   return pruned;
 }
 
+/** Deleting all keys continues the history too. Keys with a lease come and go, and so do not count. */
+async function findShrinkage(
+  ancestors: string[],
+  latest: string,
+  evidence: Evidence,
+): Promise<string | null> {
+  const keys = await evidence.countPermanentKeys(latest);
+  for (const older of ancestors.toReversed()) {
+    const olderKeys = await evidence.countPermanentKeys(older);
+    if (2 * keys < olderKeys) {
+      return `this backup has less than half the keys of ${basename(older)}: ${keys} instead of ${olderKeys}, not counting those with a lease`;
+    }
+  }
+  return null;
+}
+
 /**
  * Returns the reason to keep all backups, or null. Besides the expired backups, it checks the newest and the oldest
  * ancestor, so that a wipe is reported before any backup expires, without reading the entire folder on each run.
@@ -60,8 +79,7 @@ async function findBreak(
   ancestors: string[],
   expired: string[],
   latest: string,
-  compare: Compare,
-  hasOrigin: (backup: string) => boolean,
+  { compare, originOf }: Evidence,
 ): Promise<string | null> {
   const required = new Set([...expired, ancestors[0], ancestors.at(-1)]);
   for (const [i, older] of ancestors.entries()) {
@@ -78,7 +96,7 @@ async function findBreak(
       return `this backup does not continue the history of ${basename(older)}: the cluster was wiped or restored, or its data is corrupt`;
     }
     if (lineage === 'unknown') {
-      const cause = hasOrigin(older) ? '' : `; ${NO_ORIGIN}`;
+      const cause = originOf(older) ? '' : `; ${NO_ORIGIN}`;
       return `cannot verify that this backup continues the history of ${basename(older)}: its newest keys are gone, and their deletion is not in the retained history${cause}`;
     }
   }

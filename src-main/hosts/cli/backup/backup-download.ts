@@ -24,7 +24,7 @@ export async function downloadBackup(
   members: readonly string[],
   folder: BackupFolder,
   signal: AbortSignal,
-): Promise<NewBackup & Pick<Download, 'origin'>> {
+): Promise<NewBackup & Pick<Download, 'origin'> & { permanentKeys: number }> {
   const tried: (Download & { path: string })[] = [];
   const errors: unknown[] = [];
   const download = async (from: { clusterId: string; node?: string }): Promise<void> => {
@@ -52,10 +52,19 @@ export async function downloadBackup(
       const hint = 'nothing was deleted; replace the member, or restore the last good backup';
       throw new CodedError<ContractErrorCode>('FailedPrecondition', warnings.join('; '), { hint });
     }
-    const { revision, keys } = best.contents;
+    const { revision, keys, permanentKeys } = best.contents;
     const atMs = Date.now();
     const file = await folder.publish(best.path, atMs);
-    return { ...best.saved, file, atMs, revision, keys, warnings, origin: best.origin };
+    return {
+      ...best.saved,
+      file,
+      atMs,
+      revision,
+      keys,
+      permanentKeys,
+      warnings,
+      origin: best.origin,
+    };
   } finally {
     for (const { path } of tried) await cleanUp(path);
   }

@@ -1,16 +1,17 @@
 import { once } from 'node:events';
-import { readdir } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { hasEtcd } from '#remote/testing/etcd.ts';
+import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { BackupFolder } from '#services/backups/backup-folder.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { runInProcess } from '../testing/in-process.ts';
 
-describe.runIf(hasEtcd)('the previous backup', inFull, () => {
+describe.runIf(hasEtcd)('the previous backup', () => {
   let member: TestMember;
   let dir: string;
   beforeAll(async () => {
@@ -37,7 +38,7 @@ describe.runIf(hasEtcd)('the previous backup', inFull, () => {
     return { code, ...JSON.parse(stdout) };
   }
 
-  it('is kept if the new snapshot is corrupted in transit', async () => {
+  it('is kept if the new snapshot is corrupted in transit', inFull, async () => {
     let isCorrupting = false;
     const proxy = createServer((near) => {
       const far = connect(Number(new URL(member.clientUrl).port), '127.0.0.1');
@@ -62,7 +63,39 @@ describe.runIf(hasEtcd)('the previous backup', inFull, () => {
     expect(await readdir(join(dir, 'to'))).toEqual([basename(file)]);
   });
 
-  it('is kept with the new one if accepting a new history cannot be recorded', async () => {
+  it('is kept after a deletion of most keys until that is accepted, but not after leases end', async () => {
+    const ctl = (...args: string[]) => etcdctl('--endpoints', member.address, ...args);
+    const [, lease = ''] = ctl('lease', 'grant', '600').split(' ');
+    for (const name of ['b', 'c', 'd']) await member.client.put(`/gone/${name}`, 'v');
+    for (let i = 0; i < 10; i++) ctl('put', `/leased/${i}`, 'v', '--lease', lease);
+    await backUp(member.address);
+    ctl('lease', 'revoke', lease);
+    const good = await backUp(member.address);
+    expect(good).toMatchObject({ code: 0, keys: 4, deleted: [expect.any(String)] });
+
+    ctl('del', '--prefix', '/gone/');
+    const kept = { code: 3, deleted: [], warnings: [expect.stringContaining('1 instead of 4')] };
+    expect(await backUp(member.address)).toMatchObject(kept);
+    await rm(join(dir, 'data'), { recursive: true });
+    expect(await backUp(member.address)).toMatchObject(kept);
+    expect(await readdir(join(dir, 'to'))).toContain(basename(good.file));
+
+    expect(await backUp(member.address, '--accept-new-history')).toMatchObject({ code: 0 });
+    const { code, file } = await backUp(member.address);
+    expect([code, await readdir(join(dir, 'to'))]).toEqual([0, [basename(file)]]);
+  });
+
+  it('must be in a folder that still exists', async () => {
+    await backUp(member.address);
+    await rm(join(dir, 'to'), { recursive: true });
+    const failure = { code: 1, error: { message: expect.stringContaining('no longer exists') } };
+    expect(await backUp(member.address)).toMatchObject(failure);
+    expect(await backUp(member.address)).toMatchObject(failure);
+    await mkdir(join(dir, 'to'));
+    expect(await backUp(member.address)).toMatchObject({ code: 0 });
+  });
+
+  it('is kept with the new one if accepting a new history cannot be recorded', inFull, async () => {
     await backUp(member.address);
     const accept = vi
       .spyOn(BackupFolder.prototype, 'accept')

@@ -1,4 +1,3 @@
-import { basename } from 'node:path';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import type { BackupRecord } from '#contract/backups/backups.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
@@ -9,8 +8,9 @@ import {
   readBackupRecord,
   updateBackupRecord,
 } from '#services/backups/backup-record.ts';
-import { recordOrigin, refineLineage } from '#services/backups/origins.ts';
-import { prune } from '#services/backups/prune.ts';
+import { refineLineage } from '#services/backups/origins.ts';
+import { type Evidence, prune } from '#services/backups/prune.ts';
+import { SeriesRecord } from '#services/backups/series-record.ts';
 import { recordWarning } from '#services/backups/series-warning.ts';
 import { compareSnapshots } from '#services/snapshots/check.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
@@ -165,30 +165,28 @@ async function backUp(
   signal: AbortSignal,
 ): Promise<Result & { isGood: boolean }> {
   const { to, keep } = flags;
-  const { origin, ...backup } = await downloadBackup(target, members, folder, signal).catch(
-    (error: unknown) => {
-      throw asFolderError(error, to);
-    },
-  );
+  const record = await SeriesRecord.read(flags.dataDir ?? defaultDataDir(), folder.series);
+  if (!flags.acceptNewHistory) await requireSameFolder(record, to);
+  const { origin, permanentKeys, ...backup } = await downloadBackup(
+    target,
+    members,
+    folder,
+    signal,
+  ).catch((error: unknown) => {
+    throw asFolderError(error, to);
+  });
   const result = { ...backup, deleted: [], isGood: backup.warnings.length === 0 };
-  const dataDir = flags.dataDir ?? defaultDataDir();
-  const origins = await recordOrigin(dataDir, folder.series, { file: backup.file, origin });
-  const compare = async (older: string, newer: string) => {
-    const lineage = await compareSnapshots(older, newer, signal);
-    return refineLineage(lineage, origins.get(basename(older)), origins.get(basename(newer)));
-  };
+  await record.add(backup.file, { origin, permanentKeys });
   if (!result.isGood) return result;
   try {
     if (flags.acceptNewHistory) await folder.accept(backup.file);
     if (keep === undefined && !flags.checkHistory) return result;
     const kept = keep ?? Number.POSITIVE_INFINITY;
-    const hasOrigin = (file: string) => origins.has(basename(file));
     const { needsAcceptance, ...pruned } = await prune(
       folder,
       backup.file,
       kept,
-      compare,
-      hasOrigin,
+      evidenceOf(record, signal),
     );
     if (!needsAcceptance) return { ...result, ...pruned };
     const keepFlag = keep === undefined ? '' : ` --keep ${keep}`;
@@ -197,6 +195,28 @@ async function backUp(
   } catch (error) {
     return { ...result, warnings: [`cannot delete old backups: ${errorMessage(error)}`] };
   }
+}
+
+/** Without this check, the backups for an unmounted disk would fill the disk that holds its mount point. */
+async function requireSameFolder(record: SeriesRecord, dir: string): Promise<void> {
+  const loss = await record.findLostFolder();
+  if (loss === null) return;
+  const state = loss === 'missing' ? 'no longer exists' : 'is no longer a mounted disk';
+  const message = `${dir}, which held the last backup, ${state}`;
+  const otherwise = loss === 'missing' ? 'create the folder' : 'add --accept-new-history once';
+  const hint = `mount its disk, or ${otherwise} to start again without the old backups`;
+  throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+}
+
+function evidenceOf(record: SeriesRecord, signal: AbortSignal): Evidence {
+  return {
+    originOf: (backup) => record.originOf(backup),
+    countPermanentKeys: (backup) => record.countPermanentKeys(backup, signal),
+    compare: async (older, newer) => {
+      const lineage = await compareSnapshots(older, newer, signal);
+      return refineLineage(lineage, record.originOf(older), record.originOf(newer));
+    },
+  };
 }
 
 /** Returns the line that --json prints for a failure. */

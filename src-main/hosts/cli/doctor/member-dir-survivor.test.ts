@@ -49,7 +49,14 @@ function writeWal({ commit = LAST, change }: Options): [string, Buffer][] {
 function databaseAt(appliedIndex: number, etcdVersion = '3.7'): CheckedDatabase {
   const keys = Math.min(appliedIndex, LAST - 1) - 3;
   return {
-    snapshot: { revision: keys + 1, keys, etcdVersion, members: [], alarms: [] },
+    snapshot: {
+      revision: keys + 1,
+      keys,
+      permanentKeys: keys,
+      etcdVersion,
+      members: [],
+      alarms: [],
+    },
     appliedIndex,
     memberNames: { 1: 'a', 2: 'b', 3: 'c' },
     learnerIds: [],

@@ -60,9 +60,6 @@ electronFuses:
   # Pages come from app://, never from file://.
   grantFileProtocolExtraPrivileges: false
 
-toolsets:
-  # This version makes an AppImage that runs without libfuse2, which current distributions don't install.
-  appimage: 1.0.3
 linux:
   icon: resources/icons/icon.png
   extraResources: &command { from: resources/packaging, to: bin, filter: [raftdeck] }

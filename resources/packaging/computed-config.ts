@@ -4,7 +4,7 @@ import { installModules } from './modules.ts';
 import { originOf } from './origin.ts';
 
 const NO_HOMEPAGE =
-  'Skipping deb and rpm: they require a homepage, and this repository has no `origin` with a web address.';
+  'Skipping deb and rpm: they require a homepage, and this repository has no `origin` with a web address. Add one with `git remote add origin URL`, or install the npm package.';
 
 export default (): Configuration => {
   const { homepage, author } = originOf(process.env, import.meta.dirname);
@@ -18,7 +18,8 @@ export default (): Configuration => {
       installModules(system, arch);
       return false;
     },
-    linux: { target: homepage === null ? ['AppImage'] : ['AppImage', 'deb', 'rpm'] },
+    // There is no AppImage, because its launcher silently disables Chromium's sandbox on some systems.
+    linux: { target: homepage === null ? ['dir'] : ['deb', 'rpm'] },
     // Apple silicon runs only signed code. Without a key the app is signed ad hoc, and the hardened runtime would then
     // reject the app's own libraries.
     mac: hasAppleKey ? { hardenedRuntime: true } : { identity: '-', hardenedRuntime: false },

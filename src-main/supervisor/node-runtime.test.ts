@@ -3,12 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ChildProcessLauncher } from './launcher.ts';
-import {
-  NODE_EXEC_ARGV,
-  nodeRuntimeEnvironment,
-  outlivesApp,
-  replaceWithNode,
-} from './node-runtime.ts';
+import { NODE_EXEC_ARGV, nodeRuntimeEnvironment, replaceWithNode } from './node-runtime.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'raftdeck-runtime-'));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
@@ -54,11 +49,4 @@ it('ELECTRON_RUN_AS_NODE is set for the node only under Electron', () => {
     nodeRuntimeEnvironment({}, versions as NodeJS.ProcessVersions).ELECTRON_RUN_AS_NODE;
   expect(asNode({ node: '24.0.0', electron: '45.0.0' })).toBe('1');
   expect(asNode({ node: '24.0.0' })).toBeUndefined();
-});
-
-it('a node outlives the app unless it runs from an AppImage', () => {
-  const env = { APPDIR: '/tmp/.mount_raft' };
-  expect(outlivesApp(env, '/tmp/.mount_raft/raftdeck')).toBe(false);
-  expect(outlivesApp(env, '/usr/bin/node')).toBe(true);
-  expect(outlivesApp({}, '/usr/bin/node')).toBe(true);
 });

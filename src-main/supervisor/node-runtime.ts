@@ -58,12 +58,3 @@ export function replaceWithNode(
   const command = [self.execPath, ...NODE_EXEC_ARGV, entry, ...args];
   self.execve(self.execPath, command, nodeRuntimeEnvironment(self.env));
 }
-
-/** Returns whether the executable still exists after the app quits. An AppImage unmounts its files on exit. */
-export function outlivesApp(
-  { APPDIR }: NodeJS.ProcessEnv = process.env,
-  program: string = process.execPath,
-): boolean {
-  // APPDIR may be inherited from a terminal that is itself an AppImage.
-  return !APPDIR || !program.startsWith(`${APPDIR}/`);
-}

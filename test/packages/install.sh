@@ -43,8 +43,6 @@ case $1 in
   Linux)
     sudo apt install -y ./dist/packages/*.deb
     check raftdeck
-    ./dist/packages/*.AppImage --appimage-extract >/dev/null
-    check squashfs-root/resources/bin/raftdeck
     in_container debian:12-slim deb
     in_container ubuntu:24.04 deb
     in_container fedora rpm

@@ -203,8 +203,6 @@ export interface AppInfo {
   isDefaultDataDir: boolean;
   /** The words that start this installation in a shell: `raftdeck` if it is on the PATH, and otherwise its paths. */
   program: string[];
-  /** Whether nodes can outlive the app. They cannot in an AppImage, whose files disappear when it exits. */
-  canLeaveNodes: boolean;
   /** The app can show its data folder in a file manager. */
   canShowFolder: boolean;
   /** The page of the latest release; null if the package has no known repository. */

@@ -31,7 +31,7 @@ export interface BackupStatus extends BackupRecord {
   folder: string;
   /** The words that start the command line without a PATH, as a scheduler needs. */
   program: string[];
-  /** False if the command line has no permanent path, as in an AppImage. `program` is then only its name. */
+  /** False if the command line has no permanent path, as with npx. `program` is then only its name. */
   isProgramStable: boolean;
 }
 

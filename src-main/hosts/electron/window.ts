@@ -22,7 +22,7 @@ let manual: BrowserWindow | null = null;
 
 /**
  * Opens the manual in the user's browser, which can search it. On Linux it gets a window instead, because a sandboxed
- * browser, such as Ubuntu's Firefox, cannot read a file below /opt or in an AppImage.
+ * browser, such as Ubuntu's Firefox, cannot read a file below /opt.
  */
 export async function openManual(messages: () => NativeMessages): Promise<void> {
   if (process.platform === 'linux') return showManualWindow(messages);

@@ -12,7 +12,6 @@ import type { ServerFrame } from '#contract/wire.ts';
 import { defaultDataDir } from '#supervisor/data-dir.ts';
 import type { Engine } from '#supervisor/definition.ts';
 import type { Launcher } from '#supervisor/launcher.ts';
-import { outlivesApp } from '#supervisor/node-runtime.ts';
 import { ClusterRegistry } from '#supervisor/registry.ts';
 import { ClusterAppearances } from '../clusters/cluster-appearances.ts';
 import { ClustersService } from '../clusters/clusters.ts';
@@ -136,7 +135,6 @@ export async function createApp(options: AppOptions): Promise<App> {
       dataDir,
       isDefaultDataDir: dataDir === defaultDataDir({ ...process.env, RAFTDECK_DATA_DIR: '' }),
       program: ownProgram(root),
-      canLeaveNodes: outlivesApp(),
       canShowFolder: showFolder !== undefined,
       releases: releasesOf(homepage),
     };
@@ -187,10 +185,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       clusters,
       command: (command) => commands.send(command),
       startDefault: () => clusters.startup.startDefault(settings.get().startClusters),
-      async close(
-        nodes = info.canLeaveNodes ? settings.get().quitClusters : 'stop',
-        onStopped = () => {},
-      ) {
+      async close(nodes = settings.get().quitClusters, onStopped = () => {}) {
         // This comes first, because closing a session would start its scenario's cleanup and delay the exit.
         scenarios.abandon();
         for (const session of [...sessions]) session.dispose();

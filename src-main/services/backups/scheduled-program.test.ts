@@ -32,7 +32,6 @@ it
     ],
     ['Electron alone on Windows', '/src', { ...electron, platform: 'win32' }, undefined],
     ['an installed app', '/opt/R/resources/app.asar', launched, '/opt/R/resources/bin/raftdeck'],
-    ['an AppImage', '/e/resources/app.asar', { ...electron, env: { APPDIR: '/e' } }, undefined],
     ['npx', '/home/a/.npm/_npx/1f/node_modules/raftdeck', node, undefined],
     [
       'a quarantined app',

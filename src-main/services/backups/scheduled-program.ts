@@ -1,7 +1,6 @@
 /** Finds the command line's absolute paths for a scheduler, which has only a minimal PATH. */
 import { realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join } from 'node:path';
-import { outlivesApp } from '#supervisor/node-runtime.ts';
 
 /** fnm and package managers add links that last only as long as one shell or script. */
 const SHORT_LIVED = /fnm_multishells|node_modules|[/\\](yarn--|xfs-)/;
@@ -19,7 +18,6 @@ interface Runtime extends Pick<NodeJS.Process, 'execPath' | 'platform' | 'env'> 
 
 /** Returns the words that start the command line, or null if its files may be gone later. `root` has package.json. */
 export function scheduledProgram(root: string, runtime: Runtime = process): string[] | null {
-  if (!outlivesApp(runtime.env, runtime.execPath)) return null;
   const words = programOf(root, runtime);
   return words?.some((word) => TEMPORARY.test(word)) ? null : words;
 }

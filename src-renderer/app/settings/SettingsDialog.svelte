@@ -24,8 +24,6 @@ const sw = useMessages(secretsMessages);
 const settings = $derived(app.settings.current);
 const info = $derived(app.info);
 const isDesktop = $derived(info?.host === 'electron');
-/** Assumes support until the host reports otherwise. */
-const canLeave = $derived(info?.canLeaveNodes !== false);
 let permission = $state(notificationPermission());
 const folderCall = new Call();
 
@@ -135,18 +133,15 @@ function close(): void {
       <span>{w('quit')}</span>
       <Segments
         label={w('quit')}
-        value={canLeave ? settings.quitClusters : 'stop'}
+        value={settings.quitClusters}
         options={[
           { value: 'stop', label: w('quit_stop') },
           { value: 'leave', label: w('quit_leave') },
         ]}
-        disabled={!canLeave}
         testid="settings-quit"
         onchange={(quitClusters) => set({ quitClusters })}
       />
-      {#if !canLeave}
-        <p class="note">{w('leaveNot')}</p>
-      {:else if settings.quitClusters === 'leave'}
+      {#if settings.quitClusters === 'leave'}
         <p class="note">{w('leaveText')}</p>
       {/if}
     </div>

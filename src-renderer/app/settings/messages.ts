@@ -18,8 +18,6 @@ const en = {
   quit_leave: 'Leave them running',
   leaveText:
     'The nodes keep running, and Raftdeck reattaches to them when it starts. A node that crashes in the meantime is not restarted.',
-  leaveNot:
-    'The nodes run from the AppImage, which is unmounted on quit. Close the window to the tray to keep them running.',
   confirmStop: 'Confirm before stopping a cluster',
 
   tray: 'Stay in the tray when the window is closed',
@@ -117,8 +115,6 @@ const zh: Translation<typeof en> = {
   quit_stop: '停止集群',
   quit_leave: '保持运行',
   leaveText: '它们在没有 Raftdeck 时继续运行，下次打开时由它接管。其间崩溃的节点不会被重启。',
-  leaveNot:
-    '节点从 AppImage 中运行，而退出时 AppImage 会被卸载。将窗口关闭到托盘可让节点继续运行。',
   confirmStop: '停止集群前确认',
 
   tray: '关闭窗口后留在托盘',

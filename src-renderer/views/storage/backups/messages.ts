@@ -29,7 +29,7 @@ const en = {
   tunnel:
     'While the app is closed, cron has no SSH agent and only a minimal PATH. Set the variables that the tunnel needs in the crontab.',
   noProgram:
-    'This copy of Raftdeck runs from a temporary location, as an AppImage or npx does, so a scheduler cannot start it. To schedule backups, install Raftdeck from a system package or with npm install -g.',
+    'This copy of Raftdeck runs from a temporary location, such as the cache of npx, so a scheduler cannot start it. To schedule backups, install Raftdeck from a system package or with npm install -g.',
   noLine:
     'The scheduler cannot run this command, because its paths are too long or contain special characters. Choose a simpler folder, or schedule a script that runs raftdeck backup.',
   restoreLocal: 'Restore the backup as a new local cluster:',
@@ -80,7 +80,7 @@ const zh: Translation<typeof en> = {
   tunnel:
     '应用关闭时，cron 没有 SSH 代理，PATH 也只有最基本的目录。请在 crontab 中设置隧道所需的变量。',
   noProgram:
-    '此 Raftdeck 从临时位置运行（如 AppImage 或 npx），调度程序无法启动它。要定时备份，请通过系统安装包或 npm install -g 安装 Raftdeck。',
+    '此 Raftdeck 从临时位置运行（如 npx 的缓存），调度程序无法启动它。要定时备份，请通过系统安装包或 npm install -g 安装 Raftdeck。',
   noLine:
     '路径过长或含有特殊字符，调度程序无法运行此命令。请选择更简单的文件夹，或改为定时运行一个调用 raftdeck backup 的脚本。',
   restoreLocal: '将备份恢复为新的本地集群：',

@@ -82,7 +82,7 @@ async function expectEqual(): Promise<{ leader: bigint; term: number }> {
   });
 }
 
-const NO_LEADER = { code: status.UNAVAILABLE, details: 'etcdserver: no leader' };
+const TIMED_OUT = { code: status.UNAVAILABLE, details: 'etcdserver: request timed out' };
 
 test('a partitioned leader steps down, and the majority continues without it', inFull, async () => {
   const { leader, followers } = await start();
@@ -100,7 +100,7 @@ test('a partitioned leader steps down, and the majority continues without it', i
   for (let i = 0; i < 50; i++)
     await cluster.at(followers[i % 2] as number).client.put(`new/${i}`, 'v');
 
-  expect(await read).toMatchObject(NO_LEADER);
+  expect(await read).toMatchObject(TIMED_OUT);
   expect((await cluster.at(leader).client.get('before', true)).kvs).toHaveLength(1);
   expect((await cluster.at(leader).client.get('new/0', true)).kvs).toHaveLength(0);
   for (const refused of await Promise.all(lost)) {
@@ -129,7 +129,7 @@ test(
       async () => (await up(follower)).leader === 0n || undefined,
     );
     const read = refusal(cluster.at(follower).client.get('before', false, 20_000));
-    expect(await read).toMatchObject(NO_LEADER);
+    expect(await read).toMatchObject(TIMED_OUT);
     expect((await cluster.at(follower).client.get('before', true)).kvs).toHaveLength(1);
     expect(await refusal(cluster.at(follower).client.put('minority', 'v', 3_000))).toBeDefined();
 
@@ -150,7 +150,9 @@ test('a follower that can send but not receive does not disrupt the leader', inF
   await until('the member has no leader', async () => (await up(deaf)).leader === 0n || undefined);
   await putFor(4 * ELECTION_MS, leader);
   expect(await up(leader)).toMatchObject({ leader: ids[leader], raftTerm });
-  expect(await refusal(cluster.at(deaf).client.get('before'))).toMatchObject(NO_LEADER);
+  expect(await refusal(cluster.at(deaf).client.get('before', false, 20_000))).toMatchObject(
+    TIMED_OUT,
+  );
   heal();
   expect(await expectEqual()).toEqual({ leader: ids[leader], term: raftTerm });
 });

@@ -249,36 +249,6 @@ describe('CheckQuorum', () => {
   });
 });
 
-describe('a leader whose process is reported as exited', () => {
-  it('is replaced before the election timeout, with voters campaigning in order', () => {
-    const cluster = new Cluster({ voters: 5 });
-    cluster.elect(2);
-    cluster.crash(2);
-    // The first successor has crashed too.
-    cluster.crash(1);
-    for (const { up } of cluster.running) up.processEnded(2n);
-    let ticks = 0;
-    for (; cluster.leader === undefined; ticks++) {
-      cluster.tickAll();
-      cluster.settle();
-    }
-    expect([cluster.leader.id, ticks]).toEqual([3n, 7]);
-  });
-
-  it('stays leader if only one member reported it, by mistake', () => {
-    const cluster = new Cluster();
-    cluster.elect(1);
-    cluster.raft(2).processEnded(1n);
-    cluster.raft(3).processEnded(2n);
-    expect([cluster.raft(2).leader, cluster.raft(3).leader]).toEqual([0n, 1n]);
-    tick(cluster, 2, 5);
-    tick(cluster, 1, 2);
-    expect(cluster.nodes.map(({ up }) => [up.leader, up.term])).toEqual(
-      Array.from({ length: 3 }, () => [1n, 1]),
-    );
-  });
-});
-
 describe('message handling', () => {
   it('makes a stale leader step down and adopt the new term and log when it reconnects', () => {
     const cluster = new Cluster({ config: { checkQuorum: false } });

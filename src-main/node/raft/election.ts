@@ -5,10 +5,7 @@ import type { RaftCore } from './core.ts';
 import { Progress } from './progress.ts';
 import { jointVote } from './quorum.ts';
 import { appendEntries } from './replication.ts';
-import { NONE, type RaftId } from './types.ts';
-
-/** How long the first successor of an exited leader waits, so that the other members notice the exit too. */
-const NOTICE_TICKS = 2;
+import { NONE } from './types.ts';
 
 type CampaignKind = 'preVote' | 'vote' | 'transfer';
 
@@ -55,29 +52,18 @@ export function campaignOnTimeout(core: RaftCore): void {
 }
 
 /**
- * Handles a member whose process has certainly exited. If it was the leader, the voters do not wait for an election
- * timeout. They campaign in id order, half a timeout apart, so that votes are not split even on a slow machine. A voter
- * that has not noticed the exit yet still ignores candidates.
- */
-export function processEnded(core: RaftCore, id: RaftId): void {
-  if (core.role !== 'follower' || core.leader !== id) return;
-  core.becomeFollower(core.term, NONE);
-  core.electionTimeout = Math.min(core.electionTimeout, NOTICE_TICKS + successionTicks(core, id));
-}
-
-/**
  * Returns the election timeout after an idle (`calm`) heartbeat. The next heartbeat comes late, so a randomized timeout
  * could expire before it. The first successor waits 1.5 timeouts, the mean of the randomized range.
  */
 export function idleTimeout(core: RaftCore): number {
-  return Math.ceil(1.5 * core.config.electionTicks) + successionTicks(core, core.leader);
+  return Math.ceil(1.5 * core.config.electionTicks) + successionTicks(core);
 }
 
 /** Returns half a timeout for each voter that precedes this one in the order of succession. */
-function successionTicks(core: RaftCore, leader: RaftId): number {
+function successionTicks(core: RaftCore): number {
   let before = 0;
   for (const voter of core.configuration.incoming) {
-    if (voter < core.id && voter !== leader) before++;
+    if (voter < core.id && voter !== core.leader) before++;
   }
   return Math.ceil((before * core.config.electionTicks) / 2);
 }

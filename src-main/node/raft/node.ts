@@ -14,7 +14,6 @@ import {
   campaignOnTimeout,
   handleVoteRequest,
   inLease,
-  processEnded,
   stepCandidate,
 } from './election.ts';
 import { isFromLeader, stepFollower, takeSnapshot } from './follower.ts';
@@ -174,11 +173,6 @@ export class RaftNode {
       const progress = core.progress.get(id);
       if (progress !== undefined) progress.recentActive = true;
     } else if (id === core.leader) core.electionElapsed = 0;
-  }
-
-  /** Reports that a member's process has exited. */
-  processEnded(id: RaftId): void {
-    processEnded(this.#core, id);
   }
 
   /**

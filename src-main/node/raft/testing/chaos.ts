@@ -28,8 +28,6 @@ interface Weights {
   heal: number;
   transfer: number;
   campaign: number;
-  /** A follower is notified that its leader's process has exited. */
-  ended: number;
   conf: number;
 }
 
@@ -80,7 +78,6 @@ export class Chaos {
       transfer: pick([0, 0.5]),
       campaign: pick([0, 0.3]),
       conf: options.conf ? pick([1, 3]) : 0,
-      ended: pick([0, 0.3]),
     };
     this.#total = Object.values(this.#weights).reduce((sum, weight) => sum + weight, 0);
   }
@@ -169,9 +166,6 @@ export class Chaos {
         return;
       case 'campaign':
         node.act((raft) => raft.campaign());
-        return;
-      case 'ended':
-        node.act((raft) => raft.processEnded(raft.leader));
         return;
       case 'transfer':
         cluster.leader?.act((raft) => raft.transferLeader(node.id));

@@ -53,11 +53,6 @@ export interface DriverOptions {
   onFatal(error: unknown): void;
 }
 
-/**
- * After this many election timeouts without a leader, linearizable reads are rejected. An election needs at most two,
- * so this happens only in a minority or in a cluster that cannot agree.
- */
-const LEADERLESS_ELECTIONS = 3;
 /** The maximum size of one batch of proposals, because forwarded proposals must fit into a peer frame. */
 const MAX_PROPOSED_BYTES = 1024 * 1024;
 
@@ -102,7 +97,6 @@ export class RaftDriver {
     this.reads = new ReadBatcher(
       (context) => options.raft.readIndex(context),
       Math.max(50, options.electionTimeoutMs / 2),
-      LEADERLESS_ELECTIONS * options.electionTimeoutMs,
     );
     this.#releaseTimer = new ReleaseTimer({
       clock: options.clock,
@@ -164,7 +158,7 @@ export class RaftDriver {
     raft.tick(count);
     if (this.#throttled) this.#stall.waiting();
     proposals.expire(now - this.#applier.excusedMs(now), raft.leader);
-    this.reads.tick(now, raft.leader !== 0n);
+    this.reads.tick(now);
     // Run immediately: the ticker has already waited for this iteration's I/O.
     if (this.#hasWork) this.#runNow();
   }
@@ -219,14 +213,6 @@ export class RaftDriver {
   /** A learner serves no renewals, and no renewal waits for it. */
   #peerStalled(id: bigint, stalledMs: number): void {
     if (!this.#o.raft.confState.learners.includes(id)) this.onStall(stalledMs);
-  }
-
-  /** Call this when a member's process has exited. If it was the leader, the next election starts sooner. */
-  processEnded(id: bigint): void {
-    if (this.#stopped) return;
-    this.#ticker.catchUp();
-    this.#o.raft.processEnded(id);
-    this.wake();
   }
 
   /**

@@ -4,14 +4,10 @@ import { ReadBatcher } from './reads.ts';
 function setup() {
   const asked: number[] = [];
   let willing = true;
-  const reads = new ReadBatcher(
-    (context) => {
-      if (willing) asked.push(context);
-      return willing;
-    },
-    100,
-    300,
-  );
+  const reads = new ReadBatcher((context) => {
+    if (willing) asked.push(context);
+    return willing;
+  }, 100);
   const order: string[] = [];
   const request = (name: string, deadlineMs = 1_000) =>
     reads.request(deadlineMs).then(
@@ -93,55 +89,6 @@ test('reads wait while Raft has no leader, until they time out or the node stops
   reads.failAll('Stopped');
   await settled();
   expect(order).toEqual(['early:Timeout', 'a:Stopped']);
-});
-
-test('after a long time without a leader, reads fail with NoLeader until there is one', async () => {
-  const { reads, asked, order, request, refuse, accept } = setup();
-  refuse();
-  void request('waiting', 10_000);
-  reads.startRound(0);
-  reads.tick(0, false);
-  reads.tick(299, false);
-  await settled();
-  expect(order).toEqual([]);
-  reads.tick(300, false);
-  void request('later', 10_000);
-  reads.tick(310, false);
-  await settled();
-  expect(order).toEqual(['waiting:NoLeader', 'later:NoLeader']);
-  accept();
-  void request('served', 10_000);
-  reads.tick(320, true);
-  reads.confirmed(asked.at(-1) ?? 0, 5, 5);
-  await settled();
-  expect(order.slice(2)).toEqual(['served']);
-});
-
-test('reads survive two short elections with a leader in between', async () => {
-  const { reads, order, request, refuse, accept, asked } = setup();
-  refuse();
-  void request('a', 10_000);
-  for (const nowMs of [0, 200, 290]) reads.tick(nowMs, false);
-  reads.tick(295, true);
-  for (const nowMs of [300, 400, 590]) reads.tick(nowMs, false);
-  accept();
-  reads.tick(595, true);
-  expect(asked).toHaveLength(1);
-  reads.confirmed(asked[0] ?? 0, 5, 5);
-  await settled();
-  expect(order).toEqual(['a']);
-});
-
-test('a confirmed read is still served after the leader is lost', async () => {
-  const { reads, order, request } = setup();
-  void request('confirmed', 10_000);
-  reads.startRound(0);
-  reads.confirmed(1, 9, 5);
-  reads.tick(10, false);
-  reads.tick(1_000, false);
-  reads.applied(9);
-  await settled();
-  expect(order).toEqual(['confirmed']);
 });
 
 test('counts rounds without a response, and reads that time out', async () => {

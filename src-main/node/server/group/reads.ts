@@ -34,19 +34,10 @@ export class ReadBatcher {
   #context = 0;
   /** Waiters in #next, #round and #confirmed. */
   #pending = 0;
-  readonly #leaderlessLimitMs: number;
-  /** When the leader was lost, or undefined while one is known. */
-  #leaderlessSinceMs: number | undefined;
 
-  /** After `leaderlessLimitMs` without a leader, reads are rejected with NoLeader instead of waiting. */
-  constructor(
-    ask: (context: number) => boolean,
-    retryMs: number,
-    leaderlessLimitMs = Number.POSITIVE_INFINITY,
-  ) {
+  constructor(ask: (context: number) => boolean, retryMs: number) {
     this.#ask = ask;
     this.#retryMs = retryMs;
-    this.#leaderlessLimitMs = leaderlessLimitMs;
   }
 
   request(deadlineMs: number): Promise<void> {
@@ -91,7 +82,7 @@ export class ReadBatcher {
     }
   }
 
-  tick(nowMs: number, hasLeader = true): void {
+  tick(nowMs: number): void {
     const round = this.#round;
     if (round !== undefined && nowMs - round.startedMs >= this.#retryMs) {
       this.counts.slowReadIndexes++;
@@ -101,18 +92,8 @@ export class ReadBatcher {
     const pending = this.#pending;
     this.#next = this.#expire(this.#next, nowMs);
     for (const entry of this.#confirmed) entry.waiters = this.#expire(entry.waiters, nowMs);
-    this.#leaderlessSinceMs = hasLeader ? undefined : (this.#leaderlessSinceMs ?? nowMs);
-    if (nowMs - (this.#leaderlessSinceMs ?? nowMs) >= this.#leaderlessLimitMs) this.#refuse();
     if (this.#pending < pending) this.counts.failedReadIndexes++;
     this.startRound(nowMs);
-  }
-
-  /** Rejects the unconfirmed reads. Confirmed reads need no leader and keep waiting. */
-  #refuse(): void {
-    const waiters = this.#next;
-    this.#next = [];
-    this.#pending -= waiters.length;
-    for (const waiter of waiters) waiter.reject(nodeError('NoLeader'));
   }
 
   failAll(code: NodeErrorCode): void {

@@ -202,10 +202,7 @@ export class Peers {
       },
       replies: (_from, replies) => this.calls.replies(replies),
       unreachable: (id) => group().driver.unreachable(id),
-      ended: (id) => {
-        this.calls.processEnded(id);
-        group().driver.processEnded(id);
-      },
+      ended: (id) => this.calls.processEnded(id),
       snapshot: (from, header, chunks) => group().snapshots.receive(from, header, chunks),
     };
   }

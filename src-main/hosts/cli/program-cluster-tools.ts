@@ -19,9 +19,9 @@ import type { RequestsFlags } from './requests.ts';
 
 const EXEC_HELP = `
 The program finds the cluster and the credentials in etcdctl's ETCDCTL_ variables. Behind a tunnel,
-they name local ports that exist until it exits. Raftdeck cannot check its requests, so a cluster
-that is read-only or requires confirmation needs --confirm. So does a cluster that has the same ID
-as a protected one, or that does not respond while a protected one is saved.
+they name local ports and the temporary certificate that these require. Raftdeck cannot check its
+requests, so a cluster that is read-only or requires confirmation needs --confirm. So does one that
+has the same ID as a protected cluster, or that does not respond while a protected one is saved.
 
 The exit code is that of the program, or 125 if the connection cannot be used, 126 if the program
 cannot be executed, and 127 if it is not found.

@@ -1,8 +1,8 @@
 /** Gives an external client a local port that forwards to a member, through the connection's tunnel and TLS. */
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, connect, type Socket } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
-import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
+import { createServer, type Server, type TLSSocket } from 'node:tls';
 import type { Disposable } from '#base/disposable.ts';
 import { connectTls } from '#base/tls-client.ts';
 import type { Access } from '../access.ts';
@@ -17,7 +17,8 @@ export interface RelayIdentity {
 
 /**
  * The relay terminates TLS, because a client that dials 127.0.0.1 cannot verify the member's own name. That also keeps
- * the connection's private key in this process.
+ * the connection's private key in this process. It requires its certificate even if the member has no TLS, because
+ * every user of this machine can reach the port.
  */
 export class Relay implements Disposable {
   readonly #endpoint: Endpoint;
@@ -26,7 +27,7 @@ export class Relay implements Disposable {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 
-  /** `identity` is used only for a member that uses TLS. `onError` receives each failure to reach the member. */
+  /** `onError` receives each failure to reach the member. */
   constructor(
     endpoint: Endpoint,
     access: Access,
@@ -36,13 +37,10 @@ export class Relay implements Disposable {
     this.#endpoint = endpoint;
     this.#access = access;
     this.#onError = onError;
-    const forward = (socket: Socket) => void this.#forward(socket);
-    this.#server = endpoint.secure
-      ? createTlsServer(
-          { ...identity, requestCert: true, ALPNProtocols: ['h2', 'http/1.1'] },
-          forward,
-        )
-      : createServer(forward);
+    this.#server = createServer(
+      { ...identity, requestCert: true, ALPNProtocols: ['h2', 'http/1.1'] },
+      (socket) => void this.#forward(socket),
+    );
     this.#server.on('connection', (socket: Socket) => {
       this.#sockets.add(socket);
       socket.setNoDelay().once('close', () => this.#sockets.delete(socket));
@@ -53,7 +51,7 @@ export class Relay implements Disposable {
   async listen(): Promise<string> {
     await once(this.#server.listen(0, '127.0.0.1'), 'listening');
     const { port } = this.#server.address() as AddressInfo;
-    return `${this.#endpoint.secure ? 'https' : 'http'}://127.0.0.1:${port}`;
+    return `https://127.0.0.1:${port}`;
   }
 
   dispose(): void {
@@ -61,7 +59,7 @@ export class Relay implements Disposable {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  async #forward(client: Socket | TLSSocket): Promise<void> {
+  async #forward(client: TLSSocket): Promise<void> {
     client.on('error', () => {});
     try {
       const member = await this.#dial();
@@ -69,8 +67,8 @@ export class Relay implements Disposable {
         member.destroy();
         return;
       }
-      const protocol = 'alpnProtocol' in client && client.alpnProtocol;
-      const upstream = this.#endpoint.secure ? this.#secure(member, protocol || null) : member;
+      const protocol = client.alpnProtocol || null;
+      const upstream = this.#endpoint.secure ? this.#secure(member, protocol) : member;
       upstream.once('error', (error) => {
         // Once the member has responded, the client reports a broken connection itself.
         if (client.bytesWritten === 0 && !client.destroyed) this.#onError(error);

@@ -66,7 +66,7 @@ export async function openClientAccess(
         relays.push(new Relay(parseEndpoint(endpoint), access, identity, onError));
       }
       lent = { endpoints: await Promise.all(relays.map((relay) => relay.listen())) };
-      for (const part of usesTls ? (['ca', 'cert', 'key'] as const) : []) {
+      for (const part of ['ca', 'cert', 'key'] as const) {
         lent[part] = await save(`${part}.pem`, identity[part]);
       }
     }

@@ -301,6 +301,16 @@ describe.skipIf(process.platform === 'win32')('a process', () => {
     });
   });
 
+  it('refuses to resume a watch into a pipe, and records no position', async () => {
+    const file = join(dir, 'piped-position');
+    const args = ['keys', 'watch', '--all', '--resume', file, ...onFirst];
+    for (const script of ['exec "$@"', '"$@" | cat']) {
+      const { stderr } = await inShell(script, args);
+      expect(stderr).toMatch(/cannot write to a pipe.*\nhint: .*>> FILE.*-- PROGRAM/);
+    }
+    expect(existsSync(file)).toBe(false);
+  });
+
   it('fails if only a part of its last write fits', async () => {
     const file = join(dir, 'partial');
     const args = ['keys', 'get', '/app/long', '--raw', ...onFirst];

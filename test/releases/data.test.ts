@@ -241,7 +241,7 @@ function describeData(release: string): void {
 
     it('resumes a watch at the first change that it has not printed', async () => {
       await started(app, 'orders');
-      const watch = await startCommand(ROOT, watchCommand(home));
+      const watch = await startCommand(ROOT, watchCommand(home), ['--', 'true']);
       await watch.stop();
       expect(watch.printed).toMatchObject({ type: 'delete', key: `${WATCHED}a` });
     });

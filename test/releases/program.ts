@@ -125,8 +125,12 @@ export interface RunningCommand {
 }
 
 /** Starts a command of a built checkout that runs until Ctrl-C, and resolves once it has printed a line. */
-export async function startCommand(checkout: string, args: string[]): Promise<RunningCommand> {
-  const all = [join(checkout, 'bin/raftdeck'), ...args, '--json'];
+export async function startCommand(
+  checkout: string,
+  args: string[],
+  program: string[] = [],
+): Promise<RunningCommand> {
+  const all = [join(checkout, 'bin/raftdeck'), ...args, '--json', ...program];
   const child = spawn(process.execPath, all, { stdio: ['ignore', 'pipe', 'inherit'] });
   return {
     printed: JSON.parse(await firstLine(child, `raftdeck ${args.join(' ')}`)),

@@ -11,9 +11,9 @@ const HELP = `
 Prints PUT or DELETE, the key and the value of each change, as etcdctl does. It reconnects without
 losing a change, and exits with 1 if changes were compacted before it could read them.
 
---resume records a change once it is written. A pipe buffers changes, so those that its reader
-has not handled are lost if that reader fails. A program after -- runs for each change, with
-etcdctl's ETCD_WATCH_ variables, and the change is recorded only once the program exits with 0.
+--resume records a change once it is written to a file or a terminal, and refuses a pipe.
+A program after -- runs for each change, with etcdctl's ETCD_WATCH_ variables, and the change
+is recorded only once the program exits with 0.
 
 Examples:
   raftdeck keys watch /app/config --diff

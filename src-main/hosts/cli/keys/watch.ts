@@ -59,6 +59,11 @@ export async function watchKeys(
 ): Promise<number> {
   const range = rangeOf(args, flags);
   if (flags.program !== undefined) await checkCommand(flags.program[0]);
+  else if (flags.resume !== undefined && output.isPipe?.()) {
+    const message = '--resume cannot write to a pipe, which loses its changes if the reader fails';
+    const hint = 'append to a file with >> FILE, or add -- PROGRAM to run it for each change';
+    throw new UsageError(message, hint);
+  }
   const position = await PositionFile.load(flags, range, output);
   const connection = { ...flags, runsUntilStopped: true };
   await withCluster(connection, output, async (target) => {

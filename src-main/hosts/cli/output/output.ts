@@ -1,3 +1,4 @@
+import { fstatSync } from 'node:fs';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { StandardStream, standardOutput } from '#base/standard-stream.ts';
 import { shownName } from '#common/escapes.ts';
@@ -22,6 +23,8 @@ export interface Output {
   flush?(): Promise<void>;
   /** Resolves with whether a message for `err` could not be written. */
   hasLostMessages?(): Promise<boolean>;
+  /** Returns whether another program reads the results, through a buffer. */
+  isPipe?(): boolean;
   /** Replaces the progress line on a terminal. An empty text removes it. */
   progress?(text: string): void;
   /** Receives the error that ends the command, after it has been printed. */
@@ -33,7 +36,13 @@ export interface Output {
 export function processOutput(): Output {
   // The logger of a command's own app writes to stderr directly, and must not crash the process if that fails.
   process.stderr.on('error', () => {});
-  return streamOutput(standardOutput(), new StandardStream('standard error', process.stderr));
+  const stderr = new StandardStream('standard error', process.stderr);
+  const isPipe = (): boolean => {
+    const stdout = fstatSync(process.stdout.fd);
+    // Node gives its child processes sockets as pipes.
+    return stdout.isFIFO() || stdout.isSocket();
+  };
+  return { ...streamOutput(standardOutput(), stderr), isPipe };
 }
 
 export function streamOutput(stdout: StandardStream, stderr: StandardStream): Output {

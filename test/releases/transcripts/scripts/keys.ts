@@ -102,16 +102,14 @@ export const KEYS: Record<string, Script> = {
       raftdeck requests --prefix /none/ --method txn --own --messages --cluster dev &
       stop
       ${each(
-        [
-          '--prefix /app/menü/ --rev 1 --resume .position',
-          '--start /app/b --end /app/c --rev 1 --prev-kv',
-          '--all --rev 6 --diff --cluster dev',
-        ],
+        ['--start /app/b --end /app/c --rev 1 --prev-kv', '--all --rev 6 --diff --cluster dev'],
         (flags) => `raftdeck keys watch ${flags} --json &\nstop`,
       )}
+      raftdeck keys watch --prefix /app/menü/ --rev 1 --resume .position --json -- true &
+      stop
       observe $URL0
       put /app/menü/new 1
-      raftdeck keys watch --prefix /app/menü/ --resume .position --json &
+      raftdeck keys watch --prefix /app/menü/ --resume .position --json -- true &
       stop
       raftdeck backup --cluster dev --to backups --every 24 --check-history --json
       raftdeck backup --cluster dev --to backups --every 24 --json

@@ -135,6 +135,10 @@ export const importsMessage = defineMessages('imports', {
     en: 'text follows the closing quote; escape the quotes inside the value',
     zh: '结束引号之后还有文本，请转义值中的引号',
   },
+  commentRow: {
+    en: 'the row starts with #, but CSV has no comments; if it is a key, put it in double quotes',
+    zh: '该行以 # 开头，但 CSV 没有注释；如果它是键，请用双引号括起来',
+  },
   rowTooWide: {
     en: 'the row has {n} cells, but the header has {max}; quote values that contain the delimiter',
     zh: '该行有 {n} 个单元格，而表头只有 {max} 个，请为包含分隔符的值加上引号',

@@ -307,3 +307,22 @@ it.each([{ value: null }, {}])('explains a folder of a v2 dump with the fields %
   expect(pairs(found)).toEqual([['/app/a', 'x y']]);
   expect(found.faults).toMatchObject([{ message: expect.stringContaining('folder of etcd v2') }]);
 });
+
+describe('a CSV row that starts with #', () => {
+  const rows = '# Database,\ndb/host,db1\n#db/port,5433\n"#tag",x\n';
+
+  it.each([
+    ['a header', `key,value\n${rows}`],
+    ['CR LF', `key,value\n${rows}`.replaceAll('\n', '\r\n')],
+    ['no header', `db/name,shop\n${rows}`],
+  ])('is invalid unless it is quoted, in a file with %s', (name, text) => {
+    const found = read(text, name === 'no header' ? 'rows' : null);
+    const valid = pairs(found).map(([key]) => key);
+    expect(valid.filter((key) => key !== 'db/name')).toEqual(['#tag', 'db/host']);
+    expect(found.faults.map(({ line }) => line)).toEqual([2, 4]);
+  });
+
+  it('is a key in our export', () => {
+    expect(pairs(read('key,value,base64\n#tag,x,\n'))).toEqual([['#tag', 'x']]);
+  });
+});

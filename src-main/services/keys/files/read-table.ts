@@ -189,6 +189,9 @@ function entryOf(
   dbx: DbxColumns | null,
 ): ParsedEntry {
   const { line, cells } = row;
+  // Only our export has the base64 column, and its keys may start with anything.
+  if (row.looksLikeComment && columns.base64 === -1)
+    return { line, message: importsMessage('commentRow').text };
   const n = widthOf(row);
   if (max === null && n > 2) return { line, message: keysMessage('tooManyCells', { n }).text };
   if (max !== null && n > max)

@@ -12,6 +12,8 @@ export interface Row {
   /** The first line of the row. */
   line: number;
   cells: string[];
+  /** The row starts with a # outside of quotes. */
+  looksLikeComment?: boolean;
 }
 
 /** Yields the non-empty rows. A space after the delimiter is dropped if `delimiter` includes it. Throws ParseError. */
@@ -23,8 +25,12 @@ export function* rowsOf(text: Iterable<string>, delimiter: string): Generator<Ro
     record_delimiter: ['\r\n', '\n'],
     relax_quotes: true,
     relax_column_count: true,
-    on_record: (cells: string[]) => {
-      if (cells.some((cell) => cell.trim() !== '')) rows.push({ line, cells });
+    raw: true,
+    on_record: (parsed: unknown) => {
+      // The library's types do not reflect the option `raw`.
+      const { record: cells, raw } = parsed as { record: string[]; raw: string };
+      const looksLikeComment = raw.trimStart().startsWith('#');
+      if (cells.some((cell) => cell.trim() !== '')) rows.push({ line, cells, looksLikeComment });
       line += 1 + countBreaks(cells.join());
       pending = 0;
       return null;

@@ -1,16 +1,13 @@
 /** `raftdeck/testing`: the port, TLS, node flags and variables. */
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, type Server } from 'node:net';
-import { join } from 'node:path';
 import { Etcd3 } from 'etcd3';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { freePorts } from '#base/testing/free-ports.ts';
 import type { Cluster, ClusterOptions } from '#hosts/testing/api.d.ts';
 import { startCluster } from '#hosts/testing/index.ts';
 import { holdPorts } from '#hosts/testing/node.ts';
 import { inFull } from '../support/full.ts';
-import { tempDir } from './raftdeck.ts';
 
 async function started(options: ClusterOptions): Promise<Cluster> {
   const cluster = await startCluster(options);
@@ -64,60 +61,21 @@ it('warns of an unknown option and of a flag without effect, and starts', async 
   ]);
 });
 
-it('starts with the conflicting flags that an earlier release accepted, and warns', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
-  const flags = ['--auto-tls', '--peer-auto-tls', '--data-dir', await tempDir(), '--name', 'n1'];
-  const cluster = await started({ flags });
-  await cluster.reset();
-  expect((await fetch(`${cluster.endpoints[0]}/health`)).status).toBe(200);
-  const warnings = warn.mock.calls.map(([text]) => text).join('\n');
-  expect(warnings).toMatch(/add --tls.*do not use TLS.*--data-dir conflicts.*--name conflicts/s);
-});
-
-it.each(['flags', 'a configuration file'])(
-  'starts a node whose name and addresses are in %s, and warns',
-  async (source) => {
-    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    const [client, peer] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
-    const dir = await tempDir();
-    const settings = {
-      name: 'own',
-      'data-dir': join(dir, 'data'),
-      'listen-client-urls': client,
-      'listen-peer-urls': peer,
-      'initial-advertise-peer-urls': peer,
-      'initial-cluster': `own=${peer}`,
-    };
-    const file = join(dir, 'etcd.yaml');
-    writeFileSync(file, JSON.stringify(settings));
-    const given = source === 'flags' ? settings : { 'config-file': file };
-    const flags = Object.entries(given).map(([name, value]) => `--${name}=${value}`);
-    await started({ flags });
-    expect((await fetch(`${client}/health`)).status).toBe(200);
-    expect(warn).toHaveBeenCalledTimes(flags.length);
-  },
-);
-
 it.each([
-  [{ flags: ['--listen-client-urls', 'http://127.0.0.1:0'], strictFlags: true }, 'use --port'],
+  [{ flags: ['--listen-client-urls', 'http://127.0.0.1:0'] }, 'use --port'],
   [{ flags: ['-data-dir=x'], nodes: 3 }, '--data-dir cannot be used'],
-  [{ flags: ['-data-dir=x'], strictFlags: true }, '--data-dir conflicts'],
-  [{ flags: ['--config-file', 'x'], strictFlags: true }, '--config-file conflicts'],
-  [{ flags: ['--name', 'n1'], strictFlags: true }, '--name conflicts'],
+  [{ flags: ['-data-dir=x'] }, '--data-dir conflicts'],
+  [{ flags: ['--config-file', 'x'] }, '--config-file conflicts'],
+  [{ flags: ['--name', 'n1'] }, '--name conflicts'],
   [{ flags: ['--name', 'n1'], nodes: 3 }, '--name cannot be used'],
-  [{ flags: ['--name', 'other'] }, /other/],
+  [{ flags: ['--client-cert-auth'] }, 'add --tls'],
   [{ flags: ['--help'] }, '--help cannot be used'],
-  [{ flags: ['--initial-cluster-state', 'existing'], strictFlags: true }, 'conflicts'],
-  [{ flags: ['--experimental-fault-lab=false'], strictFlags: true }, 'conflicts'],
+  [{ flags: ['--initial-cluster-state', 'existing'] }, 'conflicts'],
+  [{ flags: ['--experimental-fault-lab=false'] }, 'conflicts'],
   [{ flags: ['--auto-tls'], strictFlags: true }, 'add --tls'],
-  [{ flags: ['--peer-auto-tls'], tls: true, strictFlags: true }, 'do not use TLS'],
-  [
-    { flags: ['--listen-metrics-urls=http://127.0.0.1:0'], nodes: 3, strictFlags: true },
-    'the same address',
-  ],
-  [{ flags: ['--experimental-restore-from=x'], seed: {}, strictFlags: true }, 'with a seed'],
+  [{ flags: ['--peer-auto-tls'], tls: true }, 'do not use TLS'],
+  [{ flags: ['--listen-metrics-urls=http://127.0.0.1:0'], nodes: 3 }, 'the same address'],
+  [{ flags: ['--experimental-restore-from=x'], seed: {} }, 'with a seed'],
   [{ flags: '--max-txn-ops 5' }, 'flags must be an array of strings'],
   [{ port: '2379' }, 'port must be an integer'],
   [{ port: 65_535, nodes: 2 }, 'too high'],

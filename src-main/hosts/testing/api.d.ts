@@ -12,7 +12,7 @@ export interface ClusterOptions {
   seedEncoding?: string | undefined;
   /** Further etcd flags for every node, such as `['--max-txn-ops', '1000']`. */
   flags?: readonly string[] | undefined;
-  /** Rejects the flags that otherwise cause a warning because they conflict with the cluster, such as `--auto-tls` without `tls`. */
+  /** @deprecated Has no effect, because flags that conflict with the cluster are always rejected. */
   strictFlags?: boolean | undefined;
   /** The client port of n1. Each further node adds 2. Default: free ports. */
   port?: number | undefined;

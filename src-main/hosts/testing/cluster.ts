@@ -74,7 +74,7 @@ export class TemporaryCluster implements Api.Cluster {
     this.id = `test_${unique.slice(0, 6)}`;
     this.#options = options;
     this.#warn = warn;
-    this.#userFlags = new NodeFlags(options, warn);
+    this.#userFlags = new NodeFlags(options);
     this.#owner = {
       folder: join(resolve(tmpdir()), `${TEST_FOLDER_PREFIX}${process.pid}-${unique}`),
       timeoutMs: options.timeoutMs ?? TIMEOUT_MS + fileBytes(options.seed) / SEED_BYTES_PER_MS,

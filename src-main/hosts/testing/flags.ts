@@ -13,7 +13,7 @@ type Reason =
 
 /** No cluster can start with these flags. */
 const OWN = /^(experimental-(lease-pause-file|control-dir)|help|h|version)$/;
-/** A single node can start with these flags, but several nodes cannot share their value. */
+/** The cluster gives each node its own value. */
 const IDENTITY = /^(name|data-dir|(listen|initial-advertise)-peer-urls|config-file)$/;
 const CLIENT_TLS =
   /^((cert|key|trusted-ca|client-crl)-file|client-cert-(auth|allowed-.*)|auto-tls)$/;
@@ -40,11 +40,7 @@ export class NodeFlags {
    * Throws InvalidArgument for the flags that cannot work in this cluster. No node starts then, so the error also names
    * those that are not `isKnown`.
    */
-  constructor(
-    options: ClusterOptions,
-    warn: (message: string) => void,
-    isKnown: (name: string) => boolean = () => true,
-  ) {
+  constructor(options: ClusterOptions, isKnown: (name: string) => boolean = () => true) {
     this.#args = options.flags ?? [];
     for (const [i, arg] of this.#args.entries()) {
       const [, name, value] = /^--?([a-z][a-z\d-]*)(?:=(.*))?$/s.exec(arg) ?? [];
@@ -54,10 +50,7 @@ export class NodeFlags {
     const refused = new Map<string, Reason>();
     for (const name of this.#values.keys()) {
       const reason = this.#objection(name, options);
-      if (reason === undefined) continue;
-      // Flags are often copied from a real etcd, so one is rejected only if the cluster cannot start with it.
-      if (options.strictFlags || reason === 'flagOwn') refused.set(name, reason);
-      else warn(`${failuresMessage(reason, { flag: `--${name}`, n: 1 })}`);
+      if (reason !== undefined) refused.set(name, reason);
     }
     if (refused.size === 0) return;
     for (const name of this.#values.keys()) {

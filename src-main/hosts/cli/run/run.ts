@@ -72,7 +72,7 @@ export function runCommand(
 async function checkFlags(options: ClusterOptions, warn: (message: string) => void): Promise<void> {
   if (!options.flags?.length) return;
   const { isNodeFlag } = await import('#node/config/variables.ts');
-  new NodeFlags(options, warn, isNodeFlag);
+  new NodeFlags(options, isNodeFlag);
 }
 
 async function clusterOptionsOf(options: RunOptions): Promise<ClusterOptions> {
@@ -107,7 +107,6 @@ async function clusterOptionsOf(options: RunOptions): Promise<ClusterOptions> {
     pauseLeaseExpiry,
     dataDir,
     flags,
-    strictFlags: true,
   };
 }
 

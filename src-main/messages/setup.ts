@@ -125,6 +125,10 @@ export const setupMessage = defineMessages('setup', {
     en: '{file} does not contain a revision; delete it, and restart the clients that watch keys',
     zh: '{file} 中没有有效的修订版本；请删除该文件，并重启正在监听键的客户端',
   },
+  plainResetHint: {
+    en: 'To reset without raising the revision, add --no-raise-revision or clear that option in the dialog. Then restart the clients that watch keys.',
+    zh: '如需在不提高修订版本的情况下重置，请加上 --no-raise-revision 或在对话框中取消该选项，然后重启监听键的客户端。',
+  },
   busy: {
     en: 'another change of this cluster is not complete; start the cluster if it is stopped, and try again shortly',
     zh: '此集群的另一项更改尚未完成；如果集群已停止请先启动，稍后重试',

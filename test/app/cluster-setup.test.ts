@@ -111,8 +111,7 @@ for (const engine of ['bundled', 'etcd']) {
         await ok(`clusters set shop --port ${port + 6} --node-flag max-request-bytes=2000`);
         expect(await mode(`--endpoints ${url(port + 6)}`)).toBe('spoiled');
         await fails(`keys put /large ${'x'.repeat(3_000)}`, 'large');
-        const reset = await ok('clusters reset shop --seed-encoding windows-1252 --yes');
-        expect(reset.stderr).toContain('--raise-revision');
+        await ok('clusters reset shop --seed-encoding windows-1252 --yes');
         expect(await mode()).toBe('seeded');
         expect((await ok('keys get /size --cluster shop')).stdout.trim()).toBe('Größe');
         await ok('clusters reset shop --empty --yes');

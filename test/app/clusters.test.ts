@@ -219,7 +219,7 @@ describe('raftdeck clusters, while no app runs', () => {
     const made = await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
     const asked = await run(dir, 'clusters', 'remove', 'dev');
     expect(asked).toMatchObject({ code: 2, stdout: '' });
-    expect(asked.stderr).toContain('stops 1 node, removes it from the list and deletes the data');
+    expect(asked.stderr).toContain('stops it, removes it from the list and deletes the data');
     expect(await alive(made)).toEqual([true]);
     expect(await json(dir, 'clusters', 'remove', 'dev', '--yes')).toEqual({
       removed: 'dev',

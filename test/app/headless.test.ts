@@ -68,7 +68,7 @@ describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
         code: 1,
         stderr: expect.stringContaining('space'),
       });
-      const reclaimed = await run('storage reclaim --cluster far');
+      const reclaimed = await run('storage reclaim --yes --cluster far');
       expect(reclaimed).toMatchObject({ code: 0, stdout: expect.stringContaining('Disarmed') });
       expect((await etcdctl('alarm list')).stdout).toBe('');
       expect((await etcdctl('put kept new')).code).toBe(0);
@@ -77,18 +77,18 @@ describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
       let [keys, stderr] = [0, ''];
       for (let round = 0; round < 6 && stderr === ''; round++) {
         await expect(fill(() => `/live/${keys++}`)).rejects.toThrow('database space exceeded');
-        ({ stderr } = await run('storage reclaim --cluster far'));
+        ({ stderr } = await run('storage reclaim --yes --cluster far'));
       }
       expect(stderr).toContain('still uses');
 
       await etcdctl('del --prefix /live/');
       await cluster.members.find(({ name }) => name !== leader.name)?.kill();
       for (const flags of ['--dry-run', '--yes']) {
-        const refused = await run(`storage reclaim --cluster far ${flags}`);
+        const refused = await run(`storage reclaim --yes --cluster far ${flags}`);
         expect(refused).toMatchObject({ code: 1, stdout: '' });
         expect(refused.stderr).toContain('--force');
       }
-      const forced = await run('storage reclaim --cluster far --force --json');
+      const forced = await run('storage reclaim --yes --cluster far --force --json');
       expect(forced.code).toBe(1);
       expect(JSON.parse(forced.stdout)).toMatchObject({ members: [{}, {}], skipped: [{}] });
     },

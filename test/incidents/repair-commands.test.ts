@@ -60,7 +60,9 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the commands of a repair', inFull, () =>
     expect(await run('storage defragment --force')).toMatchObject(ends(1, 'evidence'));
     const differs = `the data of ${wrong.name} differs`;
     expect(await run('storage disarm corrupt --force')).toMatchObject(ends(1, differs));
-    expect(await run(`members remove ${sound.name}`)).toMatchObject(ends(1, `is ${wrong.name}`));
+    expect(await run(`members remove ${sound.name} --yes`)).toMatchObject(
+      ends(1, `is ${wrong.name}`),
+    );
     await expect(scene.put('/refused', 1)).rejects.toThrow();
 
     const nodes = `--node ${wrong.name} --node ${scene.idOf(sound)}`;
@@ -74,7 +76,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the commands of a repair', inFull, () =>
 
     await wrong.kill();
     expect(await run('storage disarm corrupt')).toMatchObject(ends(1, 'add --force'));
-    expect(await run(`members remove ${wrong.name}`)).toMatchObject({ code: 0 });
+    expect(await run(`members remove ${wrong.name} --yes`)).toMatchObject({ code: 0 });
     expect(JSON.parse((await run('storage disarm CORRUPT --json')).stdout)).toEqual({
       alarm: 'CORRUPT',
       disarmed: [scene.idOf(sound)],
@@ -158,7 +160,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the commands of a repair', inFull, () =>
     await run('connections add prod --require-confirmation');
     const prod = at('--cluster prod');
     const one = `storage defragment --node ${first.name}`;
-    for (const line of [one, `members remove ${first.name}`]) {
+    for (const line of [one, `members remove ${first.name} --yes`]) {
       expect(await prod(line)).toMatchObject(ends(1, '--confirm'));
     }
     expect(await viaLeader('exec', isOwn)).toMatchObject(ends(125, '--confirm prod'));

@@ -30,14 +30,16 @@ test.each([
   const { consent, printed } = consentIn(members);
   await expect(consent).rejects.toBeInstanceOf(UsageError);
   await expect(consent).rejects.toMatchObject({ hint: 'add --yes to confirm' });
-  expect(printed).toEqual([[PLAN]]);
+  expect(printed).toEqual([[`${PLAN}This compacts prod.\n`]]);
   await expect(consentIn(members, { yes: true }).consent).resolves.toBeUndefined();
 });
 
 test.each([{}, WINDOWS_APP, { stderr: { isTTY: true } }])(
-  'needs no consent in a script (%j)',
+  'requires --yes in a script (%j)',
   async (runtime) => {
-    const { consent, printed } = consentIn({ stdin: {}, stderr: {}, ...runtime });
+    const script = { stdin: {}, stderr: {}, ...runtime };
+    await expect(consentIn(script).consent).rejects.toBeInstanceOf(UsageError);
+    const { consent, printed } = consentIn(script, { yes: true });
     await consent;
     expect(printed).toEqual([]);
   },

@@ -13,7 +13,7 @@ export interface Consent {
   plan: string;
   /** One sentence with the totals and the cluster, because the plan may scroll away. */
   question: string;
-  /** Standard input had the command's data, and `canPromptAfterInput` holds. */
+  /** Standard input had the command's data. */
   followsInput?: boolean;
 }
 
@@ -33,7 +33,7 @@ export function canPrompt(): boolean {
 }
 
 /** Like `canPrompt`, for a command that has read its standard input. cron and CI have no terminal to open. */
-export function canPromptAfterInput(): boolean {
+function canPromptAfterInput(): boolean {
   if (process.stderr.isTTY !== true || lacksConsoleInput()) return false;
   try {
     closeSync(openSync(TERMINAL, 'r'));
@@ -65,18 +65,18 @@ export async function prompt(
 }
 
 /**
- * Shows the plan on a terminal, and throws Cancelled unless the user agrees, or UsageError if no reply can be read. A
- * script needs no consent.
+ * Shows the plan and prompts, unless --yes is given. Throws Cancelled unless the user agrees, and UsageError if no reply
+ * can be read, as in a script.
  */
 export async function requireConsent(
   { plan, question, followsInput }: Consent,
   flags: { yes?: true },
   output: Output,
 ): Promise<void> {
-  if (followsInput ? flags.yes : !needsPrompt(flags)) return;
-  if (!followsInput && !canPrompt()) {
-    output.err(plan);
-    const message = 'cannot read a reply from the terminal, so nothing was changed';
+  if (flags.yes) return;
+  if (!(followsInput ? canPromptAfterInput() : canPrompt())) {
+    output.err(`${plan}${question}\n`);
+    const message = 'cannot prompt, because there is no terminal; nothing was changed';
     throw new UsageError(message, 'add --yes to confirm');
   }
   const text = `${cutItems(plan, process.stderr)}${question} Continue? (yes/no) `;
@@ -90,9 +90,4 @@ async function promptOnTerminal(question: string, output: Output): Promise<strin
   const { ReadStream } = await import('node:tty');
   const terminal = new ReadStream(openSync(TERMINAL, 'r'));
   return prompt(question, output, false, terminal).finally(() => terminal.destroy());
-}
-
-/** Returns whether `requireConsent` lets the user decline. */
-export function needsPrompt({ yes }: { yes?: true }): boolean {
-  return !yes && isOnTerminal();
 }

@@ -118,7 +118,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       ...inFull,
       timeout: 300_000,
     }, async () => {
-      const { folder, ok } = await workspace();
+      const { folder, ok, fails } = await workspace();
       const revision = async () =>
         JSON.parse((await ok('clusters status shop --json')).stdout).revision;
       const reset = (more = '') => ok(`clusters reset shop --yes${more}`);
@@ -130,14 +130,15 @@ for (const [name, engine] of Object.entries(ENGINES)) {
         await writeFile(join(snap, 'db'), 'damaged');
       };
       await ok(`clusters create shop --nodes 1 --engine ${engine}`);
-      await reset(' --raise-revision');
+      await reset();
       for (const before of [async () => {}, () => ok('nodes kill shop n1'), damage]) {
         await ok('keys put /mode written');
         const served = await revision();
         await before();
+        if (before === damage) await fails('clusters reset shop --yes', '--no-raise-revision');
+        await reset(' --no-raise-revision');
+        await reset(' --no-raise-revision');
         await reset();
-        await reset();
-        await reset(' --raise-revision');
         await ok('clusters start shop');
         expect(await revision()).toBeGreaterThan(served + 900_000);
       }
@@ -170,7 +171,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
         expect(await notes(' --seed keys.json')).toContain(warning);
         enableAuth();
         await ok('clusters stop shop');
-        expect(await notes(' --raise-revision')).toContain(warning);
+        expect(await notes(' --no-raise-revision')).toContain(warning);
       },
     );
 
@@ -195,7 +196,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
         await ok(`keys put /config/currency ${currency}`);
         await sees(currency);
       };
-      const reset = (more = '') => ok(`clusters reset shop --raise-revision --yes${more}`);
+      const reset = (more = '') => ok(`clusters reset shop --yes${more}`);
 
       await put('CHF');
       await ok('keys put /config/deleted 1');
@@ -248,8 +249,9 @@ it.skipIf(!ENGINES.etcd)('names the program that a lone etcd binary lacks', inFu
   const { dir, ok, fails } = await workspace();
   await writeFile(join(dir, 'etcd'), `#!/bin/sh\nexec '${ENGINES.etcd}' "$@"\n`, { mode: 0o755 });
   await ok('clusters create shop --nodes 1 --engine ./etcd');
-  await fails('clusters reset shop --raise-revision --yes', 'hint: Install etcdutl');
-  await ok('clusters reset shop --yes');
+  await fails('clusters reset shop --yes', 'hint: Install etcdutl');
+  await fails('clusters reset shop --yes', 'add --no-raise-revision');
+  await ok('clusters reset shop --no-raise-revision --yes');
 });
 
 it('prints the number of keys and the notes of an import for a seed', inFull, async () => {

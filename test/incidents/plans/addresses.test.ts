@@ -117,7 +117,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7 && hasSshd)('the plan repairs', inFull, ()
       'replace-certificate': renew,
       // Nothing listens at the learner's address, so the operator gives it up.
       'start-added': (_, { members }) =>
-        shell.succeed(shell.line(`members remove ${members} ${flags}`)),
+        shell.succeed(shell.line(`members remove ${members} --yes ${flags}`)),
     };
     expect(await operator.follow({ flags, hands })).toEqual(Object.keys(hands));
   });

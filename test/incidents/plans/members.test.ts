@@ -35,7 +35,8 @@ describe.runIf(OLDER_ETCD && ETCD_3_7)('the plan repairs', inFull, () => {
     const { shell } = operator;
     const hands: Record<string, Hand> = {
       // Nothing listens at the learner's address, so the operator gives it up.
-      'start-added': (_, { members }) => shell.succeed(shell.line(`members remove ${members}`)),
+      'start-added': (_, { members }) =>
+        shell.succeed(shell.line(`members remove ${members} --yes`)),
     };
     const taken = await operator.follow({ flags: '', hands });
     expect(taken).toEqual(['start-member', 'start-added']);

@@ -56,7 +56,7 @@ describe.runIf(OLDER_ETCD && ETCD_3_7).each(VERSIONS)(
       const [member] = scene.followers;
       const { shell } = operator;
       const flags = `--endpoints ${scene.endpoints.join()}`;
-      await shell.succeed(shell.line(`members remove ${member.name} ${flags}`));
+      await shell.succeed(shell.line(`members remove ${member.name} --yes ${flags}`));
       await operator.setAside(member);
       await shell.succeed(shell.line(`members add --peer-urls ${member.peerUrl} ${flags}`));
       const taken = await operator.follow({

@@ -57,7 +57,7 @@ test.runIf(canUnshare && ETCD['3.7'])(
     };
     const { reclaim } = await plan();
     expect(reclaim?.text).toMatch(/needs up to 2\d MiB of free disk space/);
-    const { stderr } = await shell.paste(`${reclaim?.command} --yes`);
+    const { stderr } = await shell.paste(`${reclaim?.command}`);
     const [file = ''] = /member\/snap\/db\.tmp\.\d+/.exec(stderr) ?? [];
     const left = readdirSync(join(path, 'member/snap')).map((name) => `member/snap/${name}`);
     expect(left, stderr).toContain(file);

@@ -184,7 +184,7 @@ describe.runIf(Object.values(PROGRAMS).every(Boolean))(
       expect(found.map(({ id }) => id)).toEqual(Array(3).fill('member-stale'));
       for (const { member } of found) {
         const removal = await upgrader.shell.paste(
-          upgrader.line(`members remove ${member} --force`),
+          upgrader.line(`members remove ${member} --yes --force`),
         );
         expect(removal.stderr).toContain('is a stale member');
       }
@@ -201,10 +201,10 @@ describe.runIf(Object.values(PROGRAMS).every(Boolean))(
       const dead = members.pop() as Member;
       await dead.stop();
       await upgrader.lab.keys(members[0]);
-      const { stderr } = await shell.paste(upgrader.line(`members remove ${dead.name}`));
+      const { stderr } = await shell.paste(upgrader.line(`members remove ${dead.name} --yes`));
       const [command = ''] = /members remove \w+ --prepared/.exec(stderr) ?? [];
       expect(command, stderr).not.toBe('');
-      await shell.succeed(upgrader.line(command));
+      await shell.succeed(upgrader.line(`${command} --yes`));
       await upgrader.expectIntact('3.6');
     });
 

@@ -173,7 +173,7 @@ export class Operator {
       },
       'save-backup': () => this.#backUp(this.#others),
       'remove-member': async () => {
-        await this.#must(this.#others, 'members', 'remove', member.name);
+        await this.#must(this.#others, 'members', 'remove', member.name, '--yes');
       },
       'add-member': () => this.#add(member, this.#others),
       'start-empty': () => this.#startEmpty(member),

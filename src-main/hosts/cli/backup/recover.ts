@@ -13,6 +13,7 @@ import { findLocal } from '../clusters/find-cluster.ts';
 import { requireOwner } from '../clusters/security.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { requireConsent } from '../prompt.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 
 export interface RecoverOptions extends CommonOptions {
@@ -48,13 +49,10 @@ export async function recoverCluster(
           : `${node} is not a running voter of ${id}`;
       throw new UsageError(message, hint);
     }
-    if (options.yes !== true) {
-      const others = nodes.flatMap(({ name }) => (name === node ? [] : [name])).join(', ');
-      throw new UsageError(
-        `${node} will become the only member of ${id}; ${others} will be removed, and writes that never reached ${node} will be lost`,
-        'add --yes to confirm, or start the other nodes if they still have their data',
-      );
-    }
+    const others = nodes.flatMap(({ name }) => (name === node ? [] : [name])).join(', ');
+    const plan = `${node} will become the only member of ${id}; ${others} will be removed. Start them instead if they still have their data.\n`;
+    const question = `This loses the writes that never reached ${node}.`;
+    await requireConsent({ plan, question }, options, output);
     await client.call('members.forceNewCluster', { clusterId: id, node });
     await waitForLeader(client, id, wanted);
     // The member list is read later than the leader, and still has the removed members until then.

@@ -11,6 +11,7 @@ import type { ContractClient } from '../../control/client.ts';
 import { flawOf, writeSnapshot } from '../backup/write-snapshot.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
+import { requireConsent } from '../prompt.ts';
 import { removedData } from '../removed-data.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 import type { CredentialFlags } from '../target/credentials.ts';
@@ -239,30 +240,32 @@ export interface RemoveOptions extends CommonOptions {
   keepData?: true;
 }
 
-/** Without --yes, only reports what would be deleted. */
+/** Returns what `clusters remove` deletes, and the plan that describes it. */
+async function planRemoval(client: ContractClient, wanted: string, { keepData }: RemoveOptions) {
+  const { id, engine } = await findLocal(client, wanted);
+  const isOnDatabase = engine === 'database';
+  const deleteData = keepData !== true && !isOnDatabase;
+  const { undoOperations, text } = await removedData(client, id);
+  const what = deleteData
+    ? 'deletes the data of its nodes, unless you add --keep-data'
+    : `keeps its data${isOnDatabase ? ' in the database' : ''}`;
+  const plan = `Removing ${id} stops it, removes it from the list and ${what}. It also deletes ${text}.\n`;
+  return { id, isOnDatabase, deleteData, undoOperations, text, plan };
+}
+
 export async function removeCluster(
   wanted: string,
   options: RemoveOptions,
   output: Output,
 ): Promise<number> {
+  // The folder is not locked while the prompt waits.
+  const { id, isOnDatabase, deleteData, undoOperations, text, plan } = await withSharedFolder(
+    options,
+    (client) => planRemoval(client, wanted, options),
+  );
+  const question = `This removes ${id}${deleteData ? ' and all its data' : ''}.`;
+  await requireConsent({ plan, question }, options, output);
   return withDataFolder(options, async (client) => {
-    const { id, engine } = await findLocal(client, wanted);
-    const isOnDatabase = engine === 'database';
-    const deleteData = options.keepData !== true && !isOnDatabase;
-    const { undoOperations, text } = await removedData(client, id);
-    if (options.yes !== true) {
-      const { nodes } = await overviewOf(client, id);
-      const running = nodes.filter(({ process }) => process?.pid != null).length;
-      const stops = running === 0 ? '' : `stops ${countNodes(running)}, `;
-      const what = deleteData
-        ? `deletes the data of ${countNodes(nodes.length)}`
-        : `keeps its data${isOnDatabase ? ' in the database' : ''}`;
-      const message = `removing ${id} ${stops}removes it from the list and ${what}; it also deletes ${text}`;
-      const hint = deleteData
-        ? 'add --yes to confirm, and --keep-data to keep the files'
-        : 'add --yes to confirm';
-      throw new UsageError(message, hint);
-    }
     // The local files of a cluster on a database are only logs.
     const input = { clusterId: id, deleteData: deleteData || isOnDatabase };
     const { leftover, untoldClients } = await client.call('clusters.remove', input);

@@ -41,7 +41,7 @@ Examples:
   raftdeck clusters create dev --nodes 3         create and start a cluster
   raftdeck clusters create shop --port 2379 --node-flag max-txn-ops=1000 --seed keys.yaml
   raftdeck clusters set shop --port 12379        change a setting and keep the data
-  raftdeck clusters reset shop --raise-revision  return to the seed, and let watchers notice
+  raftdeck clusters reset shop                   return to the seed
   raftdeck clusters stop dev
   raftdeck clusters start dev --client-host host.docker.internal
   raftdeck clusters snapshot dev dev.db          save a snapshot that etcdutl can also read
@@ -110,7 +110,7 @@ export function addClusters(
   common(clusters.command('remove'))
     .description('remove a cluster and delete its data')
     .argument('<cluster>', CLUSTER_HELP)
-    .option('-y, --yes', 'confirm; without it, only show what would be deleted')
+    .option('-y, --yes', 'confirm without a prompt')
     .option('--keep-data', 'keep the data files of the nodes')
     .action(async (cluster: string, options: RemoveOptions) => {
       report(await (await load()).removeCluster(cluster, options, output));
@@ -119,7 +119,7 @@ export function addClusters(
     .description('keep one node after a permanent loss of the quorum')
     .argument('<cluster>', CLUSTER_HELP)
     .option('--node <name>', 'the node to keep (default: the running node with the newest data)')
-    .option('-y, --yes', 'confirm; without it, only show what would happen')
+    .option('-y, --yes', 'confirm without a prompt')
     .action(async (cluster: string, options: RecoverOptions) => {
       report(await (await import('../backup/recover.ts')).recoverCluster(cluster, options, output));
     });
@@ -146,9 +146,10 @@ function addSetup(clusters: Command, output: Output, report: Report): void {
   for (const option of [...seedOptions(), entryOption()]) reset.addOption(option);
   reset
     .addOption(new Option('--empty', "do not load the cluster's seed").conflicts('seed'))
+    .addOption(new Option('--raise-revision', 'the default').hideHelp())
     .option(
-      '--raise-revision',
-      'continue above the old revision, so that watchers list again; a snapshot loses its history',
+      '--no-raise-revision',
+      "keep a snapshot's revision and history; running watchers then miss changes",
     )
     .option('-y, --yes', 'confirm without a prompt')
     .action(async (cluster: string, options: ResetOptions) => {

@@ -6,7 +6,7 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
-import { isOnTerminal, requireConsent } from '../prompt.ts';
+import { requireConsent } from '../prompt.ts';
 import { raise, Shutdown } from '../shutdown.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { warnIfExposed } from './client-host.ts';
@@ -24,8 +24,6 @@ import { overviewOf, runningEndpoints, waitForStart } from './cluster-state.ts';
 import { type CommonOptions, printStatus, warnAboutLogin } from './clusters.ts';
 import { findLocal } from './find-cluster.ts';
 
-const RESTART_WATCHERS =
-  'Restart the clients that watch keys, because a reset lowers the revision. With --raise-revision they notice it.';
 const AUTH_DISABLED = `Warning: the reset turned off authentication, so clients that log in may fail.
 hint: run "etcdctl user add root" and "etcdctl auth enable" again, or seed from a snapshot that has the users
 `;
@@ -82,7 +80,7 @@ function keptFlags({ id, setup }: ClusterSummary, removed: readonly string[]): s
 export interface ResetOptions extends CommonOptions, SeedFlags {
   empty?: true;
   entry?: string;
-  raiseRevision?: true;
+  raiseRevision?: boolean;
   yes?: true;
 }
 
@@ -97,14 +95,11 @@ export async function resetCluster(
   const from = sourceOf(cluster, options);
   const result = from === null ? 'leaves it empty' : `loads ${from.path}`;
   const effect = `${id} deletes its keys, history, leases and users, and ${result}`;
-  if (!options.yes && !isOnTerminal())
-    throw new UsageError(`resetting ${effect}`, 'add --yes to confirm');
-  const { raiseRevision } = options;
-  const note = raiseRevision ? '' : `${RESTART_WATCHERS}\n`;
+  const { raiseRevision = true } = options;
   const question = `This deletes all data of ${id}.`;
-  await requireConsent({ plan: `Resetting ${effect}.\n${note}`, question }, options, output);
+  await requireConsent({ plan: `Resetting ${effect}.\n`, question }, options, output);
   const reset = async (client: ContractClient) => {
-    const input = { clusterId: id, from, ...(raiseRevision && { raiseRevision }) };
+    const input = { clusterId: id, from, raiseRevision };
     const { loadedSeed, hasDisabledAuth } = await client.call('clusters.reset', input);
     reportSeed(loadedSeed, output);
     if (hasDisabledAuth) output.err(AUTH_DISABLED);
@@ -115,7 +110,6 @@ export async function resetCluster(
   };
   const overview = await withDataFolderUntilSignal(options, reset);
   if ('signal' in overview) return reportInterruption(cluster, overview, options, output);
-  if (options.yes) output.err(note);
   // The users that protected an open cluster have been deleted.
   warnIfExposed(overview.cluster, output);
   printStatus(overview, options, output);

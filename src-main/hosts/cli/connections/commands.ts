@@ -2,11 +2,13 @@
 
 import { resolve } from 'node:path';
 import { CodedError } from '#base/errors.ts';
+import { shownName } from '#common/escapes.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { jsonLine } from '../keys/read.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { table } from '../output/table.ts';
+import { requireConsent } from '../prompt.ts';
 import { removedData } from '../removed-data.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { inheritedPassword } from '../target/inherited.ts';
@@ -62,25 +64,30 @@ export interface RemoveFlags extends CommonFlags {
   yes?: true;
 }
 
-export function remove(wanted: string, flags: RemoveFlags, output: Output): Promise<number> {
-  return withDataFolder(flags, async (client) => {
+export async function remove(wanted: string, flags: RemoveFlags, output: Output): Promise<number> {
+  // The folder is not locked while the prompt waits.
+  const { id, name, undoOperations, text } = await withSharedFolder(flags, async (client) => {
     const { id, name, readOnly } = (await findSaved(client, wanted)).cluster;
     if (readOnly) {
       const args = ['connections', 'edit', wanted, '--no-read-only'];
       const hint = `first run: ${suggest(args, dataDirFlag(flags))}`;
       throw new CodedError('ReadOnly', `${name} is marked read-only`, { hint });
     }
-    const { undoOperations, text } = await removedData(client, id);
-    if (!flags.yes) {
-      const message = `the connection ${name} would be removed with its secrets; that also deletes ${text}`;
-      throw new UsageError(message, 'add --yes to confirm');
-    }
-    await client.call('clusters.remove', { clusterId: id, deleteData: false });
-    const result = { removed: id, undoOperations };
-    output.out(flags.json ? jsonLine(result) : `Removed the connection ${name}\n`);
-    if (!flags.json) output.err(`Also deleted: ${text}.\n`);
-    return EXIT_OK;
+    return { id, name, ...(await removedData(client, id)) };
   });
+  const plan = `Removing the connection also deletes ${text}.\n`;
+  await requireConsent(
+    { plan, question: `This removes ${shownName(name)} and its secrets.` },
+    flags,
+    output,
+  );
+  await withDataFolder(flags, (client) =>
+    client.call('clusters.remove', { clusterId: id, deleteData: false }),
+  );
+  const result = { removed: id, undoOperations };
+  output.out(flags.json ? jsonLine(result) : `Removed the connection ${name}\n`);
+  if (!flags.json) output.err(`Also deleted: ${text}.\n`);
+  return EXIT_OK;
 }
 
 export interface ExportFlags extends CommonFlags {

@@ -54,7 +54,7 @@ export function addConnections(
   common(connections.command('remove'))
     .description('remove a connection with its secrets and undo data; the cluster is not changed')
     .argument('<cluster>', CLUSTER_HELP)
-    .option('-y, --yes', 'confirm; without it, only show what would be removed')
+    .option('-y, --yes', 'confirm without a prompt')
     .option('--confirm <name>', CONFIRM_HELP)
     .action(async (name: string, flags: RemoveFlags) => {
       report(await (await load()).remove(name, flags, output));

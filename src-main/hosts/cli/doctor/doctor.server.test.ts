@@ -57,7 +57,9 @@ test('doctor names a full database, exits with 1 and writes nothing', async () =
   expect(stdout).toMatch(
     /CRITICAL: Database is full \(quota\)\n {2}m0: The NOSPACE alarm is active/,
   );
-  expect(stdout).toContain(`storage reclaim --endpoints ${member.clientUrl} --data-dir ${dataDir}`);
+  expect(stdout).toContain(
+    `storage reclaim --yes --endpoints ${member.clientUrl} --data-dir ${dataDir}`,
+  );
   expect(stdout).toContain('Warning: This interrupts the service');
   expect(stdout).toContain('certificate-expiry: The connection does not use TLS.');
   expect(stderr).toMatch(/\d+ of \d+ checks have a result/);

@@ -225,7 +225,7 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
 
     const asked = await keys('delete', '--start', '/m/a', '--end', '/m/c', '/n/c');
     expect(asked).toMatchObject({ code: 2, stdout: '' });
-    expect(asked.stderr).toBe('raftdeck: 3 keys would be deleted\nhint: add --yes to confirm\n');
+    expect(asked.stderr).toMatch(/This deletes 3 keys .*\nhint: add --yes to confirm\n$/s);
     await keys('delete', '--start', '/m/a', '--end', '/m/c', '/n/c', '--yes');
     expect([await below('/m/'), await below('/n/')]).toEqual([{ '/m/c': '3' }, { '/n/a': '1' }]);
     const [newest] = jsonLines(await result('operations', '--json'));

@@ -82,7 +82,7 @@ export function addMembers(program: Command, output: Output, report: (code: numb
     .action(onMember('promoteMember'));
   define('remove', 'remove a member permanently', REMOVE_HELP)
     .argument('<member>', MEMBER_HELP, nonEmpty)
-    .option('-y, --yes', 'do not prompt on a terminal')
+    .option('-y, --yes', 'confirm without a prompt')
     .option('--force', 'proceed although the quorum or the right data may be lost')
     .option('--prepared', "the member is not stale, or doctor's restarts are done")
     .action(onMember('removeMember'));

@@ -5,7 +5,7 @@ import { findMember, surveyMembers } from '../find-member.ts';
 import { throwWithForceHint } from '../force-hint.ts';
 import { jsonLine } from '../keys/read.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
-import { requireConsent } from '../prompt.ts';
+import { isOnTerminal, requireConsent } from '../prompt.ts';
 import { type ClusterFlags, clusterName, type Target, withCluster } from '../target/cluster.ts';
 import { countMembers, defragmentStep, requireEqualData, resizedLine } from './reclaim.ts';
 
@@ -35,8 +35,10 @@ export function defragmentStorage(flags: DefragmentFlags, output: Output): Promi
       return code;
     }
     const question = `This defragments ${countMembers(names.length)} of ${clusterName(target)}.`;
-    if (names.length > 0) await requireConsent({ plan: steps, question }, flags, output);
-    else if (skipped.length === 0) output.err('There is nothing to defragment.\n');
+    if (names.length + skipped.length === 0) output.err('There is nothing to defragment.\n');
+    // A defragmentation loses no data, so a script needs no --yes.
+    if (names.length > 0 && isOnTerminal())
+      await requireConsent({ plan: steps, question }, flags, output);
     const resized: ResizedMember[] = [];
     try {
       for await (const member of defragmentEach(target, names, flags)) {

@@ -14,7 +14,7 @@ leader last, and only while the others are a working quorum.
 
 Examples:
   raftdeck storage reclaim --cluster prod --dry-run
-  raftdeck storage reclaim --cluster prod --keep-revisions 1000
+  raftdeck storage reclaim --cluster prod --keep-revisions 1000 --yes
 
 Exit codes: 0 success, 1 failure, a skipped member or a database that is still full, 2 invalid usage.`;
 
@@ -44,7 +44,7 @@ The command watches the writes for ten seconds or 8 MiB, and reads no stored key
 Examples:
   raftdeck storage growth --cluster prod`;
 
-const YES_HELP = 'do not prompt on a terminal';
+const YES_HELP = 'confirm without a prompt';
 const DRY_RUN_HELP = 'show the steps, without writing';
 const JSON_HELP = 'print the result as one line of JSON';
 

@@ -94,7 +94,7 @@ describe.runIf(hasEtcd)('storage reclaim', inFull, () => {
     const memberId = (await learner.client.status()).header?.memberId ?? 0n;
     const target = ['--endpoints', voter.address, '--data-dir', await tempDir()];
     const reclaim = (flag: string) =>
-      runInProcess(['storage', 'reclaim', ...target, '--json', flag]);
+      runInProcess(['storage', 'reclaim', ...target, '--json', '--yes', flag]);
 
     expect(JSON.parse((await reclaim('--dry-run')).stdout)).toMatchObject({ disarms: false });
     const full = await reclaim('--force');

@@ -11,14 +11,14 @@ import { checkEqualData } from '#services/storage/equal-data.ts';
 import { reportDenial } from '../keys/bulk/denied-plan.ts';
 import { jsonLine } from '../keys/read.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
-import { needsPrompt, requireConsent } from '../prompt.ts';
+import { requireConsent } from '../prompt.ts';
 import { suggest } from '../suggested-command.ts';
 import { type ClusterFlags, clusterName, type Target, withCluster } from '../target/cluster.ts';
 
 const KUBERNETES_FACTS =
   'the Kubernetes API server already compacts this store, and a defragmentation is probably enough';
 const KUBERNETES_NOTE = `Note: ${KUBERNETES_FACTS}. To keep the history that it and a recovery need, run instead`;
-/** Without a prompt the compaction follows immediately, so the advice is for the next run. */
+/** With --yes the compaction follows immediately, so the advice is for the next run. */
 const KUBERNETES_WARNING = `Warning: compacting as requested, although ${KUBERNETES_FACTS}. To keep its history next time, use`;
 const FORCE_HINT = 'or add --force to accept that writes stop while a member is defragmented';
 
@@ -42,7 +42,7 @@ export function reclaimStorage(flags: ReclaimFlags, output: Output): Promise<num
     const { compactTo, skipped } = plan;
     const code = skipped.length === 0 ? EXIT_OK : EXIT_FAILURE;
     if (compactTo !== null && needsOnlyDefragmentation(plan)) {
-      const advice = flags.dryRun || needsPrompt(flags) ? KUBERNETES_NOTE : KUBERNETES_WARNING;
+      const advice = flags.dryRun || !flags.yes ? KUBERNETES_NOTE : KUBERNETES_WARNING;
       output.err(`${advice}: ${suggest(['storage', 'defragment'], target.again)}\n`);
     }
     if (flags.dryRun) {

@@ -1,6 +1,8 @@
 import type { DataJobResult } from '#base/data-jobs.ts';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { CodedError, errorMessage, errorText } from '#base/errors.ts';
 import { sizeOf } from '#base/fs/file-size.ts';
+import { Message } from '#base/message.ts';
+import { joinMessages } from '#common/diagnosis/step.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { ConfiguredCluster } from '#contract/clusters/local.ts';
 import { setupMessage } from '#messages/setup.ts';
@@ -138,8 +140,9 @@ export class ClusterSetup {
   ): Promise<PreparedData> {
     const { dataDir, signal } = this.#site;
     const old = await this.#recordOldData(before, clusterDir).catch((error: unknown) => {
+      if (signal.aborted) throw error;
       // A plain reset is the way out for damaged data.
-      if (raiseRevision || signal.aborted) throw error;
+      if (raiseRevision) throw withPlainResetHint(error);
       return undefined;
     });
     const above = raiseRevision ? old?.revision : undefined;
@@ -152,7 +155,10 @@ export class ClusterSetup {
     const snapshotBytes = restoreFrom === undefined ? 0 : await sizeOf(restoreFrom);
     const quotaBytes = fittingQuota(snapshotBytes, before.quotaBytes);
     const planned = { ...withNewData(before), quotaBytes, restoreFrom };
-    const definition = await restoreData(planned, clusterDir, signal);
+    const definition = await restoreData(planned, clusterDir, signal).catch((error: unknown) => {
+      const isOnlyForRevision = snapshot === undefined && rootPassword === undefined;
+      throw raiseRevision && isOnlyForRevision ? withPlainResetHint(error) : error;
+    });
     // The next reset may find this data damaged.
     if (revision !== undefined) await recordServedRevision(clusterDir, revision);
     const mayDisableAuth = old?.isAuthEnabled === true && rootPassword === undefined;
@@ -235,6 +241,13 @@ export class ClusterSetup {
       await deleteReplacedData(clusterDir, supervisor.definition);
     }
   }
+}
+
+function withPlainResetHint(error: unknown): Error {
+  const first = error instanceof CodedError ? error.hintText : undefined;
+  const plain = setupMessage('plainResetHint');
+  const hint = first instanceof Message ? joinMessages(first, plain) : plain;
+  return failure('FailedPrecondition', errorText(error), hint);
 }
 
 function isRunning(cluster: Cluster): boolean {

@@ -43,7 +43,9 @@ function violations(situation: Situation, findings: readonly Detection[]): strin
     require(step.loses === null || isSaved, 'loses data before evidence is saved');
     require((step.warning !== null) === Boolean(step.loses ?? step.interrupts), 'lacks a warning');
     require(!/[{}]|undefined/.test(step.text.text + inChinese(step.text.ref)), 'has a gap');
-    require(!command?.args.some((word) => /^--(force|yes)$/.test(word)), 'bypasses a guard');
+    require(!command?.args.includes('--force'), 'bypasses a guard');
+    const prompts = /^(storage reclaim|members remove)/.test(command?.args.join(' ') ?? '');
+    require(prompts === (command?.args.includes('--yes') ?? false), 'cannot run in a script');
     const isManaged = deploymentOf(situation.deployment).managesMembers;
     const isJoining = /members (add|promote)/.test(`${step.text.text} ${command?.args.join(' ')}`);
     require(!isManaged || !isJoining, 'adds a member that the deployment manages');

@@ -17,7 +17,7 @@ export function remove(draft: Draft, serves: Findings, member: Member): void {
     members: [name],
     interrupts: isUnstarted || member.isWorking === false ? null : 'member',
     action: 'removeMember',
-    command: write('members', 'remove', argumentOf(member)),
+    command: write('members', 'remove', argumentOf(member), '--yes'),
   });
   draft.markRemoved(name);
 }

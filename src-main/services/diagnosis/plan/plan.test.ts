@@ -42,7 +42,7 @@ test.each([
     [
       'storage growth',
       expect.stringMatching(/^backup --node/),
-      'storage reclaim',
+      'storage reclaim --yes',
       'make-space?',
       'auto-compact?',
       'doctor',
@@ -50,7 +50,7 @@ test.each([
   ],
   ['a smaller quota on one member', ['storage growth', 'raise-quota', 'doctor']],
   ['a hung disk on the leader', ['find-stall', 'restart-stalled?', 'doctor']],
-  ['a voter that never started', [expect.stringMatching(/^members remove \w+$/), 'doctor']],
+  ['a voter that never started', [expect.stringMatching(/^members remove \w+ --yes$/), 'doctor']],
   ['a learner that never started', ['start-added', 'doctor']],
   ['four voters', ['add-voter']],
   ['sound and idle', []],
@@ -69,7 +69,7 @@ test('replaces the member that differs, and reclaims only after the CORRUPT alar
   const both = withAlarms(seen, { type: 'CORRUPT', memberId }, { type: 'NOSPACE', memberId });
   expect(outline(both)).toEqual([
     expect.stringMatching(/^backup( --node m\d){3} /),
-    `members remove ${name}`,
+    `members remove ${name} --yes`,
     'set-aside',
     'storage disarm corrupt',
     'add-member',

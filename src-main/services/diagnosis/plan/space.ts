@@ -145,7 +145,7 @@ function compact(draft: Draft, serves: Findings, keptRevisions: number): void {
     interrupts: isOnDatabase ? null : draft.outageOf(),
     loses: 'history',
     action: 'openStorage',
-    command: write('storage', 'reclaim', ...kept),
+    command: write('storage', 'reclaim', ...kept, '--yes'),
   });
 }
 

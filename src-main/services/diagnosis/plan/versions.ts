@@ -93,7 +93,7 @@ export function cureStale(
   const removals = stale.map(({ name, id }) => {
     const members = [name || id];
     const text = planMessage('remove-stale', { name: name || id });
-    const command = write('members', 'remove', id, ...flags);
+    const command = write('members', 'remove', id, ...flags, '--yes');
     if (listing.length === draft.members.length)
       return step('remove-stale', text, { members, command });
     const where = planMessage('remove-through', { name: first.name, args: command.args.join(' ') });

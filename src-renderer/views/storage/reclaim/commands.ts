@@ -22,6 +22,7 @@ export function reclaimCommand(
       ...(dataDir === null ? [] : ['--data-dir', dataDir]),
       ...(!keepRevisions ? [] : ['--keep-revisions', `${keepRevisions}`]),
       ...(isForced ? ['--force'] : []),
+      ...(keepRevisions === null ? [] : ['--yes']),
     ],
   });
 }

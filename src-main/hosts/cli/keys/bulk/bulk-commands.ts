@@ -2,7 +2,7 @@
 
 import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
 import { EXIT_OK, type Output, UsageError } from '../../output/output.ts';
-import { isOnTerminal, requireConsent } from '../../prompt.ts';
+import { requireConsent } from '../../prompt.ts';
 import { suggest } from '../../suggested-command.ts';
 import { type ClusterFlags, clusterName, type Target, withCluster } from '../../target/cluster.ts';
 import { hasSecondCluster } from '../../target/two-clusters.ts';
@@ -155,16 +155,13 @@ async function checked(
   return check as BulkCheck;
 }
 
-/** Unlike other changes, a deletion of several keys requires --yes in a script too. */
 async function confirmed(
   target: Target,
   plan: Plan,
   flags: BulkFlags,
   output: Output,
 ): Promise<void> {
-  if (flags.yes === true) return;
   const keys = countKeys(plan.check.changes);
-  if (!isOnTerminal()) throw new UsageError(`${keys} would be deleted`, 'add --yes to confirm');
   const question = `This deletes ${keys} in ${clusterName(target)}.`;
   await requireConsent({ plan: planText(plan, flags), question }, flags, output);
 }

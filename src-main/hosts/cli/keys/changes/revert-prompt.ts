@@ -1,8 +1,8 @@
 /** Asks whether to revert. The plan fits the terminal, and its most important parts stand last. */
 import type { RevertedKey, RevertVerdict } from '#contract/history/history.ts';
-import { type Output, UsageError } from '../../output/output.ts';
+import type { Output } from '../../output/output.ts';
 import { columnsOf, countRows, cutItems } from '../../output/terminal.ts';
-import { canPromptAfterInput, isOnTerminal, requireConsent } from '../../prompt.ts';
+import { requireConsent } from '../../prompt.ts';
 import { clusterName, type Target } from '../../target/cluster.ts';
 import { countKeys } from '../bulk/operation.ts';
 import {
@@ -21,7 +21,6 @@ const MAX_SKIPPED_KEYS = 8;
 const RESERVED_ROWS = 3;
 const SKIPPED: RevertVerdict[] = ['skipped', 'leased', 'terminating', 'unwritable'];
 
-/** Like a deletion of several keys, a revert requires --yes in a script too. */
 export async function confirmRevert(
   target: Target,
   preview: Preview,
@@ -49,11 +48,6 @@ export async function confirmRevert(
   const deletedCount = Math.max(Math.ceil(count / 2), count - restored.length);
   const written = [...deleted.slice(0, deletedCount), ...restored].slice(0, count);
   const plan = heading + keyList(written, restores + deletes, flags) + end;
-  if (!(isPiped ? canPromptAfterInput() : isOnTerminal())) {
-    output.err(plan);
-    const message = 'cannot prompt, because there is no terminal; nothing was changed';
-    throw new UsageError(message, 'add --yes to confirm');
-  }
   const totals = Object.entries({ restores, deletes, skips })
     .filter(([, keys]) => keys > 0)
     .map(([verb, keys], i) => `${verb} ${i === 0 ? countKeys(keys) : keys}`);

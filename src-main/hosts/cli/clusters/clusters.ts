@@ -332,10 +332,6 @@ export function actOnNode(
   });
 }
 
-function countNodes(count: number): string {
-  return count === 1 ? '1 node' : `${count} nodes`;
-}
-
 function jsonLine(value: unknown): string {
   return `${JSON.stringify(value)}\n`;
 }

@@ -6,7 +6,7 @@ import { shownName } from '#common/escapes.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { jsonLine } from '../keys/read.ts';
 import { withNewFile } from '../new-file.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import { requireConsent } from '../prompt.ts';
 import { removedData } from '../removed-data.ts';

@@ -34,7 +34,7 @@ export function runCommand(
   return withChildCommand([command, ...args], output, async (child) => {
     const options = { ...(await clusterOptionsOf(rest)), variables, record };
     await noteIgnoredVariables(options.flags ?? [], output);
-    await checkFlags(options, warn);
+    await checkFlags(options);
     const cluster = await TemporaryCluster.start(options, child.starting, warn, (seed) =>
       reportSeed(seed, output),
     );
@@ -69,7 +69,7 @@ export function runCommand(
 }
 
 /** The library does not load the node's list of flags, so its own check would leave out the unknown ones. */
-async function checkFlags(options: ClusterOptions, warn: (message: string) => void): Promise<void> {
+async function checkFlags(options: ClusterOptions): Promise<void> {
   if (!options.flags?.length) return;
   const { isNodeFlag } = await import('#node/config/variables.ts');
   new NodeFlags(options, isNodeFlag);

@@ -181,7 +181,26 @@ export const featuresMessage = defineMessages('features', {
     en: 'all nodes must be running and following a leader before a scenario can start',
     zh: '所有节点都必须正在运行并跟随领导者，才能开始场景',
   },
-  scenarioNeedsNodes: { en: 'this scenario needs {n} nodes', zh: '此场景需要 {n} 个节点' },
+  scenarioNeedsNodes: {
+    en: 'this scenario needs {n} voting nodes',
+    zh: '此场景需要 {n} 个有投票权的节点',
+  },
+  scenarioFaultsChanged: {
+    en: 'the faults of {name} were healed or changed outside the scenario',
+    zh: '{name} 的故障在场景之外被解除或更改',
+  },
+  scenarioNodeReturned: {
+    en: '{name} was started or resumed outside the scenario',
+    zh: '{name} 在场景之外被启动或恢复',
+  },
+  scenarioNodeLeft: {
+    en: '{name} was stopped, restarted or paused outside the scenario, so check that all nodes are running',
+    zh: '{name} 在场景之外被停止、重启或暂停，请检查所有节点是否都在运行',
+  },
+  scenarioMemberChanged: {
+    en: 'the member {name} was added, promoted or removed during the scenario',
+    zh: '成员 {name} 在场景运行期间被添加、提升或移除',
+  },
   notObserved: {
     en: 'the expected state was not reached within {n} s',
     zh: '{n} 秒内未达到预期状态',

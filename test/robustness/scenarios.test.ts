@@ -236,6 +236,22 @@ describe('scenarios on a real cluster', inFull, () => {
     views.close();
   });
 
+  test.each([
+    ['leader-lost', 1, /was started or resumed/],
+    ['minority-partition', 2, /were healed or changed/],
+    ['quorum-lost', 1, /was started or resumed/],
+  ])('Heal stops %s after step %i', { timeout: 120_000 }, async (scenario, step, cause) => {
+    const isWaiting = ({ waitsAfter }: ScenarioProgress) => waitsAfter === step;
+    const stream = await playUntil(client, { clusterId, scenario }, isWaiting);
+    await client.call('faults.heal', { clusterId });
+    await until('the scenario has stopped', () => stream.ends.length > 0, 60_000);
+    expect(stream.items.at(-1)).toMatchObject({
+      state: 'failed',
+      error: expect.stringMatching(cause),
+    });
+    await cleanedUp();
+  });
+
   test('minority-partition repeats its write if the leader has stepped down before it', {
     timeout: 120_000,
   }, async () => {

@@ -12,7 +12,7 @@ export interface ScenarioInfo {
   id: string;
   title: LocalText;
   summary: LocalText;
-  /** The minimum number of members. */
+  /** The minimum number of voters. */
   members: number;
   steps: {
     /** Says what the step does. `{name}` placeholders are filled from `ScenarioProgress.words`. */
@@ -31,8 +31,11 @@ export type ScenarioStepState = 'waiting' | 'doing' | 'watching' | 'seen' | 'mis
 
 export interface ScenarioProgress {
   id: string;
-  /** healing: the injected faults are being cleared and the scenario's keys deleted. */
-  state: 'playing' | 'healing' | 'done' | 'failed';
+  /**
+   * - healing: the injected faults are being cleared and the scenario's keys deleted.
+   * - stopped: the cluster has been healed after `scenarios.stop`.
+   */
+  state: 'playing' | 'healing' | 'done' | 'stopped' | 'failed';
   /** Values for the placeholders in the texts: member names by their role in the scenario, and results. */
   words: Record<string, string>;
   steps: { state: ScenarioStepState; tookMs: number | null }[];
@@ -55,12 +58,19 @@ export const SCENARIO_CALLS = {
     // A guarded cluster's name was confirmed for the whole scenario.
     effect: 'write',
   },
+  /** Stops a scenario. Its stream then reports the healing. */
+  'scenarios.stop': {
+    input: inCluster({}),
+    output: gives<Record<string, never>>(),
+    // Like healing, it must work on a read-only cluster.
+    effect: 'app',
+  },
 } as const satisfies Calls;
 
 export const SCENARIO_STREAMS = {
   /**
    * Plays a scenario on a local cluster until it finishes or the stream is closed. It waits for `scenarios.next` after
-   * each step, with the faults still active.
+   * each step, with the faults still active. It fails if anything else changes the faults or the members.
    */
   'scenarios.play': {
     input: inCluster({ scenario: z.string().max(64) }),

@@ -3,7 +3,7 @@ import type { Disposable } from '#base/disposable.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import type { FailureResult } from '#contract/raft/failures.ts';
-import type { RaftEventView, RaftView } from '#contract/raft/raft.ts';
+import type { FaultsView, RaftEventView, RaftView } from '#contract/raft/raft.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import { featuresMessage } from '#messages/features.ts';
 import type { LogTail, RaftResponse } from '#proto/raftdeck/inspect.ts';
@@ -159,6 +159,12 @@ export class RaftInspector implements Disposable {
     }));
     await allOf(sets.map(({ node, url, faults }) => this.#replaceFaults(node, url, faults)));
     this.#poller.runSoon();
+  }
+
+  /** Reads a member's faults, which a view may not show yet. */
+  async currentFaults(name: string): Promise<FaultsView> {
+    const set = await this.#connection.faults(this.#urlOf(name));
+    return faultsOf(set, namesOf(this.#monitor.latest().nodes), this.#wallClockMs());
   }
 
   async trigger(input: CallParsed<'faults.trigger'>): Promise<FailureResult> {

@@ -8,7 +8,7 @@ import { useApp, useMessages } from '#lib/context.ts';
 import { clientMessages } from './client-messages.ts';
 import type { RaftModel } from './raft-model.svelte.ts';
 
-const { model }: { model: RaftModel } = $props();
+const { model, refusal }: { model: RaftModel; refusal: string } = $props();
 const app = useApp();
 const w = useMessages(clientMessages);
 
@@ -50,6 +50,8 @@ async function trigger(): Promise<void> {
     variant="danger"
     busy={model.busy === 'inject'}
     busyLabel={w('triggering')}
+    disabled={refusal !== ''}
+    title={refusal || undefined}
     testid="failure-trigger"
     onclick={() => void trigger()}>{w('trigger')}</Button>
   <CallError call={model.call} text={(error) => w('failed', { error })} />

@@ -29,10 +29,21 @@ interface Props {
   reads: ReadsModel;
   tab: LabTab;
   runsEtcd: boolean;
+  /** The reason why no fault can be injected, or empty. Healing is always possible. */
+  refusal: string;
   onclose: () => void;
 }
 
-let { model, view, scenarios, reads, tab = $bindable(), runsEtcd, onclose }: Props = $props();
+let {
+  model,
+  view,
+  scenarios,
+  reads,
+  tab = $bindable(),
+  runsEtcd,
+  refusal,
+  onclose,
+}: Props = $props();
 const app = useApp();
 const w = useMessages(raftMessages);
 const c = useMessages(clientMessages);
@@ -54,6 +65,7 @@ const KIND_LABELS = {
 const AMOUNT_LABELS = { delay: 'amountDelay', loss: 'amountLoss', slowDisk: 'amountSync' } as const;
 
 const nodes = $derived(view.members.map(({ name }) => ({ value: name, label: name })));
+const voters = $derived(view.members.filter(({ role }) => role !== 'learner').length);
 const peers = $derived(nodes.filter(({ value }) => value !== model.node));
 const amountLabel = $derived(
   model.kind in AMOUNT_LABELS ? AMOUNT_LABELS[model.kind as keyof typeof AMOUNT_LABELS] : null,
@@ -87,11 +99,11 @@ async function inject(): Promise<void> {
     {#if !view.faultLab}
       <Notice>{w(runsEtcd ? 'labEtcd' : 'labNone')}</Notice>
     {:else if tab === 'clients'}
-      <ClientsPane {model} />
+      <ClientsPane {model} {refusal} />
     {:else if tab === 'scenarios'}
-      <ScenarioPane model={scenarios} nodes={view.members.length} />
+      <ScenarioPane model={scenarios} {voters} {refusal} />
     {:else if tab === 'reads'}
-      <ReadsPane model={reads} />
+      <ReadsPane model={reads} {refusal} />
     {:else}
       <div class="part">
         <p class="sm dim">{w('labNote')}</p>
@@ -145,7 +157,8 @@ async function inject(): Promise<void> {
           variant="danger"
           busy={model.busy === 'inject'}
           busyLabel={w('injecting')}
-          disabled={!model.isReady}
+          disabled={!model.isReady || refusal !== ''}
+          title={refusal || undefined}
           testid="fault-inject"
           onclick={() => void inject()}>{w('inject')}</Button>
         <CallError call={model.call} text={(error) => w('labFailed', { error })} />

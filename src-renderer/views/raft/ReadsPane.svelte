@@ -20,7 +20,7 @@ import {
 } from './reads-model.svelte.ts';
 import { scenarioMessages } from './scenario-messages.ts';
 
-const { model }: { model: ReadsModel } = $props();
+const { model, refusal }: { model: ReadsModel; refusal: string } = $props();
 const w = useMessages(scenarioMessages);
 
 const MAX_VALUE_CHARS = 24;
@@ -79,7 +79,8 @@ const columns: Columns<Member> = $derived([
     />
     <Button
       busy={model.writing.isRunning}
-      disabled={model.key === ''}
+      disabled={model.key === '' || refusal !== ''}
+      title={refusal || undefined}
       testid="reads-write"
       onclick={() => void model.writeNext()}>{w('writeNext')}</Button>
   </div>

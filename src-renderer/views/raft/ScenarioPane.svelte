@@ -10,7 +10,14 @@ import ScenarioSteps from './ScenarioSteps.svelte';
 import { scenarioMessages } from './scenario-messages.ts';
 import { type ScenarioModel, textOf } from './scenario-model.svelte.ts';
 
-const { model, nodes }: { model: ScenarioModel; nodes: number } = $props();
+interface Props {
+  model: ScenarioModel;
+  voters: number;
+  /** The reason why no scenario can be run, or empty. */
+  refusal: string;
+}
+
+const { model, voters, refusal }: Props = $props();
 const app = useApp();
 const w = useMessages(scenarioMessages);
 
@@ -19,6 +26,7 @@ const language = $derived(app.i18n.language);
 const list = $derived(
   (model.list ?? []).toSorted((a, b) => Number('experiment' in a) - Number('experiment' in b)),
 );
+const reloaded = $derived(list.find(({ id }) => id === model.reloadedId));
 
 onMount(() => void model.load());
 
@@ -31,6 +39,9 @@ const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
 {#if model.chosen === null}
   <div class="part">
     <p class="sm dim">{w('note')}</p>
+    {#if reloaded !== undefined}
+      <Notice testid="scenario-reloaded">{w('reloaded', { title: textOf(reloaded.title, language, {}) })}</Notice>
+    {/if}
     {#if model.loading.error !== null}
       <Notice tone="danger">{w('loadFailed', { error: model.loading.errorText })}</Notice>
     {:else if model.list === null}
@@ -46,10 +57,11 @@ const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
           {#if 'experiment' in scenario}
             <Button size="sm" label={w('experimentLabel', { title })} onclick={() => app.navigate('store-comparison', scenario.experiment)}>{w('experiment')}</Button>
           {:else}
+            {@const reason = refusal || (voters < scenario.members ? w('needs', { n: scenario.members }) : '')}
             <Button
               size="sm"
-              disabled={nodes < scenario.members}
-              title={nodes < scenario.members ? w('needs', { n: scenario.members }) : undefined}
+              disabled={reason !== ''}
+              title={reason || undefined}
               label={w('playLabel', { title })}
               onclick={() => model.play(scenario)}>{w('play')}</Button>
           {/if}
@@ -63,7 +75,7 @@ const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
     <div class="head">
       <h3 class="strong">{textOf(model.chosen.title, language, {})}</h3>
       {#if model.isPlaying}
-        <Button size="sm" testid="scenario-stop" onclick={() => model.stop()}>{w('stop')}</Button>
+        <Button size="sm" testid="scenario-stop" onclick={() => void model.stop()}>{w('stop')}</Button>
       {:else}
         <Button size="sm" testid="scenario-back" onclick={() => model.returnToList()}>{w('back')}</Button>
       {/if}
@@ -77,7 +89,7 @@ const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
     >
       {#if model.playError !== null}
         <CallError call={model.playing} text={(error) => w('failed', { error })} />
-      {:else if model.isStopped}
+      {:else if model.progress?.state === 'stopped'}
         <Notice>{w('stopped')}</Notice>
       {:else if model.progress?.state === 'failed'}
         <Notice tone="danger">{w('failed', { error: localize(model.progress.error ?? '') })}</Notice>

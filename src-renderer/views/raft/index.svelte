@@ -173,6 +173,7 @@ async function heal(): Promise<void> {
           {scenarios}
           {reads}
           runsEtcd={!can(cluster, 'faults')}
+          refusal={cluster.readOnly ? app.i18n.t('cluster.readOnlyWhy') : ''}
           bind:tab
           onclose={() => toggle(false)}
         /></div>

@@ -9,7 +9,7 @@ const en = {
 
   note: 'A scenario breaks this cluster one step at a time, and heals its faults when it ends. It writes keys under raftdeck-scenario/.',
   loadFailed: 'Could not load the scenarios: {error}',
-  needs: 'Requires {n} nodes',
+  needs: 'Requires {n} voting nodes',
   play: 'Run',
   playLabel: 'Run: {title}',
   stop: 'Stop',
@@ -23,8 +23,9 @@ const en = {
   stepMissed: 'Not observed',
   healing: 'Healing all faults…',
   done: 'Finished. All faults are healed.',
-  failed: 'The scenario failed: {error}',
-  stopped: 'Stopped. Healing all faults.',
+  failed: 'The scenario has stopped: {error}',
+  stopped: 'Stopped. All faults are healed.',
+  reloaded: 'Reloading the window stopped “{title}” and healed its faults.',
 
   readsNote:
     'Reads one key from each node twice a second. A serializable read uses the node’s local data; a linearizable read needs quorum.',
@@ -53,7 +54,7 @@ const zh: Translation<typeof en> = {
 
   note: '场景会逐步破坏本集群，并在结束时解除它注入的故障。它写入的键位于 raftdeck-scenario/ 之下。',
   loadFailed: '无法加载场景：{error}',
-  needs: '需要 {n} 个节点',
+  needs: '需要 {n} 个有投票权的节点',
   play: '运行',
   playLabel: '运行：{title}',
   stop: '停止',
@@ -67,8 +68,9 @@ const zh: Translation<typeof en> = {
   stepMissed: '未观察到',
   healing: '正在解除所有故障…',
   done: '运行完毕，所有故障均已解除。',
-  failed: '场景运行失败：{error}',
-  stopped: '已停止，正在解除所有故障。',
+  failed: '场景已停止：{error}',
+  stopped: '已停止，所有故障均已解除。',
+  reloaded: '重新加载窗口已停止“{title}”并解除了它的故障。',
 
   readsNote:
     '每秒两次从每个节点读取同一个键。可串行化读使用节点的本地数据；线性一致读需要法定人数。',

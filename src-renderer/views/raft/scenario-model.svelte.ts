@@ -11,18 +11,23 @@ export class ScenarioModel {
   readonly #task = new Task<'scenarios.play'>();
   readonly progress = $derived(this.#task.latest);
   readonly isPlaying = $derived(this.#task.isRunning);
-  /** The user stopped the scenario. The main process then heals the cluster automatically. */
-  readonly isStopped = $derived(this.#task.state === 'cancelled');
+  /** The id of the scenario that was running when the window was reloaded, which stopped it. */
+  reloadedId = $state<string | null>(null);
   /** The error that prevented the start or interrupted the progress stream. */
   readonly playError = $derived(this.#task.error);
   readonly playing: Pick<Task, 'errorText' | 'shown'> = this.#task;
 
   readonly #client: ContractClient;
   readonly #clusterId: string;
+  /** The session storage has the id of the running scenario under this key. */
+  readonly #storageKey: string;
 
   constructor(client: ContractClient, clusterId: string) {
     this.#client = client;
     this.#clusterId = clusterId;
+    this.#storageKey = `raftdeck.scenario.${clusterId}`;
+    this.reloadedId = sessionStorage.getItem(this.#storageKey);
+    this.#forgetRun();
   }
 
   async load(): Promise<void> {
@@ -33,9 +38,14 @@ export class ScenarioModel {
   play(scenario: ScenarioInfo): void {
     if (this.isPlaying) return;
     this.chosen = scenario;
+    this.reloadedId = null;
+    sessionStorage.setItem(this.#storageKey, scenario.id);
     const input = { clusterId: this.#clusterId, scenario: scenario.id };
     const write = { action: 'scenarios.play', clusterId: this.#clusterId } as const;
-    this.#task.run(this.#client, 'scenarios.play', input, { write });
+    this.#task.run(this.#client, 'scenarios.play', input, {
+      write,
+      onEnd: () => this.#forgetRun(),
+    });
   }
 
   /** Continues the scenario, if it is waiting. */
@@ -48,11 +58,13 @@ export class ScenarioModel {
     );
   }
 
-  stop(): void {
-    this.#task.cancel();
+  async stop(): Promise<void> {
+    const clusterId = this.#clusterId;
+    await new Call().write({ action: 'scenarios.stop', clusterId }, () =>
+      this.#client.call('scenarios.stop', { clusterId }),
+    );
   }
 
-  /** Stops the scenario and returns to the list. */
   returnToList(): void {
     this.#task.reset();
     this.chosen = null;
@@ -60,6 +72,10 @@ export class ScenarioModel {
 
   dispose(): void {
     this.#task.cancel();
+  }
+
+  #forgetRun(): void {
+    sessionStorage.removeItem(this.#storageKey);
   }
 }
 

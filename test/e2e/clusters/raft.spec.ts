@@ -276,7 +276,10 @@ test('a scenario waits at each step, shows the lost write in the log, and heals 
   await goTo(page, 'raft');
   await waitAt(1);
   await page.getByTestId('scenario-stop').click();
-  await expect(page.getByTestId('scenario-status')).toContainText('Stopped. Healing all faults');
+  await expect(page.getByTestId('scenario-status')).toContainText(
+    'Stopped. All faults are healed.',
+    { timeout: 60_000 },
+  );
   await expect(members(page, 'leader')).toHaveCount(1, { timeout: 60_000 });
   await expect(members(page, 'follower')).toHaveCount(2, { timeout: 60_000 });
   await page.getByTestId('scenario-back').click();

@@ -1,12 +1,22 @@
 /** The conditions that a scenario can wait for, evaluated on the members' Raft state. */
-import type { RaftEventView, RaftView } from '#contract/raft/raft.ts';
+import type { RaftEventView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
 import { leaderIn } from '../leader.ts';
+
+export function votersOf({ members }: RaftView): RaftMemberView[] {
+  return members.filter(({ role }) => role !== 'learner');
+}
+
+/** A follower still names a dead leader until its election timeout has passed. */
+export function isLeaderless(view: RaftView): boolean {
+  const inspected = view.members.filter(({ source }) => source === 'inspect');
+  return inspected.length > 0 && inspected.every(({ leader }) => leader === null);
+}
 
 /** Returns the leader if its term is newer than the old leader's and a quorum follows it. */
 export function successorOf(view: RaftView, old: { name: string; term: number }) {
   const leader = leaderIn(view);
   if (leader === null || (leader.term ?? 0) <= old.term) return null;
-  const followers = view.members.filter(
+  const followers = votersOf(view).filter(
     (member) => member.leader === leader.name && member.term === leader.term,
   );
   return followers.length >= view.quorum ? leader : null;

@@ -13,6 +13,10 @@ export function scenarioHandlers(
         scenarios.next(cluster(input), input.after);
         return {};
       },
+      'scenarios.stop': async (input) => {
+        scenarios.stop(cluster(input));
+        return {};
+      },
     },
     streams: {
       'scenarios.play': {

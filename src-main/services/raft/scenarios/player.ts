@@ -10,11 +10,13 @@ import {
   allFollow,
   caughtUp,
   hasInspectedMember,
+  isLeaderless,
   lagOf,
   refuserOf,
   snapshotInstalled,
   splitVote,
   successorOf,
+  votersOf,
 } from './conditions.ts';
 import type { Action, Condition, Part, Scenario, ScenarioStep } from './schema.ts';
 import type { ScenarioCluster } from './stage.ts';
@@ -26,7 +28,10 @@ const POLL_MS = 250;
 const RESTORE_ATTEMPTS = 20;
 const RESTORE_PAUSE_MS = 1_000;
 
-/** Runs one scenario on a local cluster, reports its progress, and restores the cluster afterwards. */
+/**
+ * Runs one scenario on a local cluster, reports its progress, and restores the cluster afterwards. It fails as soon as
+ * anything else changes the faults or the members, because its sentences would no longer be true.
+ */
 export class ScenarioPlayer implements StreamSource {
   readonly #scenario: Scenario;
   readonly #stage: Stage;
@@ -112,25 +117,25 @@ export class ScenarioPlayer implements StreamSource {
         await this.#waitAfter(i);
       }
     } catch (error) {
-      problem = errorMessage(error);
+      if (!this.#abort.signal.aborted) problem = errorMessage(error);
     }
-    this.#report({ state: 'healing', error: problem });
+    this.#report({ state: 'healing', waitsAfter: null, error: problem });
     const left = await this.#restore();
     this.#follow.dispose();
     this.#onDone();
-    this.#report({
-      state: problem === null && left === null ? 'done' : 'failed',
-      error: problem ?? left,
-    });
+    const error = problem ?? left;
+    const end = this.#abort.signal.aborted ? 'stopped' : 'done';
+    this.#report({ state: error === null ? end : 'failed', error });
     this.#sink.end();
   }
 
   async #waitAfter(i: number): Promise<void> {
     this.#abort.signal.throwIfAborted();
-    await new Promise<void>((resolve) => {
-      this.#resume = resolve;
-      this.#report({ waitsAfter: i });
+    const resumed = new Promise<true>((resolve) => {
+      this.#resume = () => resolve(true);
     });
+    this.#report({ waitsAfter: i });
+    while (!(await Promise.race([resumed, this.#stage.delay(POLL_MS)]))) await this.#stage.verify();
     this.#report({ waitsAfter: null });
     this.#abort.signal.throwIfAborted();
   }
@@ -147,22 +152,25 @@ export class ScenarioPlayer implements StreamSource {
       throw failure('FailedPrecondition', featuresMessage('scenarioNeedsHealthy'));
     }
     const { members } = this.#scenario;
-    if (view.members.length < members) {
+    const voters = votersOf(view).map(({ name }) => name);
+    if (voters.length < members) {
       throw failure('FailedPrecondition', featuresMessage('scenarioNeedsNodes', { n: members }));
     }
     if (!view.faultLab) throw unfit();
-    await this.#stage.claimPrefix();
+    await this.#stage.begin();
     const leader = leaderIn(view);
-    const others = view.members.map(({ name }) => name).filter((name) => name !== leader?.name);
+    const [first = '', second = ''] = voters.filter((name) => name !== leader?.name).sort();
     this.#setPart('leader', leader?.name ?? '');
-    this.#setPart('first', others.sort()[0] ?? '');
-    this.#setPart('second', others[1] ?? '');
-    this.#rest = others.slice(2);
+    this.#setPart('first', first);
+    this.#setPart('second', second);
+    this.#rest = view.members
+      .map(({ name }) => name)
+      .filter((name) => ![leader?.name, first, second].includes(name));
     this.#oldTerm = leader?.term ?? 0;
     this.#setParams({
       oldTerm: String(this.#oldTerm),
       quorum: String(view.quorum),
-      members: String(view.members.length),
+      voters: String(voters.length),
     });
   }
 
@@ -172,7 +180,10 @@ export class ScenarioPlayer implements StreamSource {
     this.#reportStep(i, 'doing', null);
     await this.#do(step.do ?? []);
     const { until, instead } = step;
-    if (until === undefined) return this.#reportStep(i, 'seen', tookMs());
+    if (until === undefined) {
+      await this.#stage.verify();
+      return this.#reportStep(i, 'seen', tookMs());
+    }
     this.#reportStep(i, 'watching', null);
     const withinMs = step.withinMs ?? DEFAULT_WITHIN_MS;
     const found = await this.#until(withinMs, async (view) => {
@@ -192,6 +203,7 @@ export class ScenarioPlayer implements StreamSource {
   async #do(actions: readonly Action[]): Promise<void> {
     for (const action of actions) {
       this.#abort.signal.throwIfAborted();
+      await this.#stage.verify();
       await this.#stage.act(action, this.#nodesOf(action), this.#abort.signal);
       if (action.kind === 'recast') await this.#begin();
     }
@@ -209,7 +221,7 @@ export class ScenarioPlayer implements StreamSource {
         return { newTerm: String(successor.term) };
       }
       case 'noLeader':
-        return yes(leaderIn(view) === null);
+        return yes(isLeaderless(view));
       case 'allFollow':
         return yes(allFollow(view));
       case 'caughtUp':
@@ -278,6 +290,8 @@ export class ScenarioPlayer implements StreamSource {
     while (this.#clock.nowMs() < deadlineMs) {
       this.#abort.signal.throwIfAborted();
       const found = this.#view === null ? null : await check(this.#view);
+      // A result counts only if the cluster was still in the expected state when it was observed.
+      await this.#stage.verify();
       if (found !== null) return found;
       await this.#stage.delay(POLL_MS);
     }

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 
 const text = z.strictObject({ en: z.string().min(1), zh: z.string().min(1) });
-/** A member's role in a scenario: the initial leader, the other members in name order, or the next leader. */
+/** A member's role in a scenario: the initial leader, the other voters in name order, or the next leader. */
 const part = z.enum(['leader', 'first', 'second', 'successor']);
-/** `rest` stands for the members of a larger cluster that have no other part. */
+/** `rest` stands for the learners, and for the voters of a larger cluster that have no other part. */
 const parts = z.array(part.or(z.literal('rest'))).min(1);
 
 const action = z.discriminatedUnion('kind', [

@@ -58,6 +58,10 @@ export class ScenarioService {
     this.#playing.get(cluster.id)?.next(after);
   }
 
+  stop(cluster: ScenarioCluster): void {
+    this.#playing.get(cluster.id)?.dispose();
+  }
+
   /** Stops all scenarios without restoring their clusters. Call it before the clusters are stopped. */
   abandon(): void {
     for (const player of this.#playing.values()) player.abandon();

@@ -1,16 +1,18 @@
 import { prefixEnd } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { RaftView } from '#contract/raft/raft.ts';
+import type { FaultsView, RaftView } from '#contract/raft/raft.ts';
 import { featuresMessage } from '#messages/features.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import type { NodeSnapshot } from '#supervisor/node-state.ts';
 import type { ClusterMonitor } from '../../overview/cluster-monitor.ts';
 import { failure } from '../../shared/errors.ts';
 import { inParallel } from '../../shared/parallel.ts';
 import { leaderIn } from '../leader.ts';
 import type { RaftInspector } from '../raft.ts';
+import { ExpectedState, NO_DISK_FAULT } from './expected-state.ts';
 import type { Action } from './schema.ts';
 
 /** The prefix of all scenario keys, which are deleted at the end. */
@@ -44,6 +46,8 @@ export class Stage {
   /** Aborted when the cluster is shutting down, after which no process is started. */
   readonly #ending: AbortSignal;
   #view: RaftView | null = null;
+  /** Null until the scenario has begun. */
+  #expected: ExpectedState | null = null;
   #ownsPrefix = false;
 
   private constructor(cluster: ScenarioCluster, clock: Clock, ending: AbortSignal) {
@@ -72,6 +76,34 @@ export class Stage {
     this.#view = view;
   }
 
+  /** Claims the prefix and heals earlier faults, so that every later fault is the scenario's own. */
+  async begin(): Promise<void> {
+    await this.#claimPrefix();
+    await this.#cluster.raft.heal();
+    this.#expected = new ExpectedState(this.#known().members, this.#processes);
+  }
+
+  /** Throws FailedPrecondition if anything but the scenario has changed the members, their processes or the faults. */
+  async verify(): Promise<void> {
+    const expected = this.#expected;
+    if (expected === null) return;
+    const awake = this.#processes.filter(({ pid, paused }) => pid !== null && !paused);
+    const faultChanges = await Promise.all(
+      awake.map(({ name }) =>
+        this.#cluster.raft.currentFaults(name).then(
+          (faults) => expected.findFaultChange(name, faults),
+          // A node that has just been started does not respond yet.
+          () => null,
+        ),
+      ),
+    );
+    const change =
+      expected.findMemberChange(this.#known().members) ??
+      expected.findProcessChange(this.#processes) ??
+      faultChanges.find((one) => one !== null);
+    if (change !== undefined) throw failure('FailedPrecondition', change);
+  }
+
   /** Performs an action. `nodes` are the member names for the action's parts. */
   async act(action: Action, nodes: readonly string[], signal: AbortSignal): Promise<void> {
     switch (action.kind) {
@@ -96,26 +128,25 @@ export class Stage {
         return;
       case 'heal':
       case 'recast':
+        this.#expected?.heal();
         return this.#cluster.raft.heal();
     }
   }
 
   /** Heals all faults, starts the killed nodes and deletes the scenario's keys. */
   async restore(): Promise<void> {
-    const { supervisor, raft } = this.#cluster;
-    await raft.heal();
-    const nodes = supervisor?.snapshot().nodes ?? [];
-    // If all nodes are down, the user has stopped the cluster.
-    if (nodes.every(({ pid }) => pid === null)) return;
-    for (const { name, pid } of nodes) {
-      if (pid === null && this.#killed.has(name)) await this.#start(name);
-    }
-    this.#killed.clear();
+    await this.#cluster.raft.heal();
+    const isDown = ({ pid, state }: NodeSnapshot) => pid === null || state === 'stopping';
+    const down = this.#processes.filter(isDown).map(({ name }) => name);
+    // If somebody else has stopped a node, the entire cluster may be stopping, one node at a time.
+    if (down.every((name) => this.#killed.has(name))) {
+      for (const name of down) await this.#start(name);
+    } else if (2 * down.length >= this.#processes.length) return;
     await this.#removeKeys();
   }
 
   /** Throws FailedPrecondition if the prefix has a key that no scenario writes. */
-  async claimPrefix(): Promise<void> {
+  async #claimPrefix(): Promise<void> {
     const key = Buffer.from(SCENARIO_PREFIX);
     const { kvs } = await this.#cluster.etcd.range({
       key,
@@ -171,11 +202,17 @@ export class Stage {
     } else if (kind === 'start') await this.#start(node);
     else if (kind === 'pause') await supervisor?.pauseNode(node);
     else supervisor?.resumeNode(node);
+    const process = this.#processes.find(({ name }) => name === node);
+    if (process === undefined) return;
+    // The intended state counts, in case somebody has already reversed the action.
+    const pid = kind === 'kill' ? null : process.pid;
+    this.#expected?.setProcess({ ...process, pid, paused: kind === 'pause' });
   }
 
   async #start(node: string): Promise<void> {
     this.#ending.throwIfAborted();
     await this.#cluster.supervisor?.startNode(node);
+    this.#killed.delete(node);
   }
 
   async #cut(nodes: readonly string[]): Promise<void> {
@@ -202,23 +239,22 @@ export class Stage {
 
   async #setLinks(
     nodes: readonly string[],
-    fault: (node: string, peer: string) => object | null,
+    fault: (node: string, peer: string) => Partial<FaultsView['links'][number]> | null,
   ): Promise<void> {
-    const alive = this.#known().members.filter(({ source }) => source === 'inspect');
-    const sets = nodes.filter((node) => alive.some(({ name }) => name === node));
-    const disk = { syncDelayMs: 0, error: 'none' } as const;
+    const alive = this.#processes.filter(({ pid, paused }) => pid !== null && !paused);
     const link = { cutOutgoing: false, cutIncoming: false, delayMs: 0, lossPerMille: 0 };
-    await this.#cluster.raft.setFaults({
-      clusterId: this.#cluster.id,
-      nodes: sets.map((node) => ({
+    const sets = nodes
+      .filter((node) => alive.some(({ name }) => name === node))
+      .map((node) => ({
         node,
-        disk,
+        disk: NO_DISK_FAULT,
         links: this.#known().members.flatMap(({ name: peer }) => {
           const one = peer === node ? null : fault(node, peer);
           return one === null ? [] : [{ peer, ...link, ...one }];
         }),
-      })),
-    });
+      }));
+    await this.#cluster.raft.setFaults({ clusterId: this.#cluster.id, nodes: sets });
+    for (const { node, links } of sets) this.#expected?.setLinks(node, links);
   }
 
   async #put(count: number, value: string, signal: AbortSignal): Promise<void> {
@@ -247,6 +283,10 @@ export class Stage {
       await this.delay(PUT_PAUSE_MS);
       signal.throwIfAborted();
     }
+  }
+
+  get #processes(): NodeSnapshot[] {
+    return this.#cluster.supervisor?.snapshot().nodes ?? [];
   }
 
   get #electionMs(): number {

@@ -7,7 +7,7 @@ import { decodedKey, mayBeEncoded } from '../keys/percent-escapes.ts';
 import { isSensitive } from '../values/sensitive.ts';
 import { isTooLarge } from '../values/summary-sizes.ts';
 import { isVerbatim } from '../values/verbatim.ts';
-import { type Change, SummarySearch } from './summary-search.ts';
+import { type Change, SummarySearch, type SummaryTest } from './summary-search.ts';
 
 const ONE_KEY = new Uint8Array();
 
@@ -15,6 +15,8 @@ export interface ChangeSearch extends HiddenKeys {
   words: readonly string[];
   /** Also searches the decoded text of a URL-encoded key. */
   decodesKeys?: boolean | undefined;
+  /** Returns a test for each label of a summary that has the word. */
+  labelsWith?: (word: string) => readonly SummaryTest[];
 }
 
 export interface FilterDecoder {
@@ -51,8 +53,11 @@ export class ChangeFilter {
   readonly #hidden: HiddenKeys;
   readonly #decoder: FilterDecoder | undefined;
 
-  constructor({ words, decodesKeys = false, ...hidden }: ChangeSearch, decoder?: FilterDecoder) {
-    this.#words = words.map((word) => new SummarySearch(word));
+  constructor(
+    { words, decodesKeys = false, labelsWith, ...hidden }: ChangeSearch,
+    decoder?: FilterDecoder,
+  ) {
+    this.#words = words.map((word) => new SummarySearch(word, labelsWith?.(word)));
     this.#decodesKeys = decodesKeys && words.some(mayBeEncoded);
     this.#hidden = hidden;
     this.#decoder = decoder;

@@ -7,19 +7,30 @@ const JOINER = /\[\d*|\d*\]|[^\p{L}\p{N}]/u;
 
 export type Change = Record<'key' | 'before' | 'after', Uint8Array>;
 
+export type SummaryTest = (summary: CompareSummary) => boolean;
+
 /** A word of the filter. */
 export class SummarySearch extends ByteSearch {
+  readonly #labels: readonly SummaryTest[];
   readonly #parts = this.text
     .split(JOINER)
     .filter(Boolean)
     .map((part) => new ByteSearch(part));
 
+  /** Each of `labels` returns whether a summary is shown with a label that has the word, such as "masked". */
+  constructor(text: string, labels: readonly SummaryTest[] = []) {
+    super(text);
+    this.#labels = labels;
+  }
+
   /** Returns false if the summary of two verbatim values cannot have the word, which is much cheaper than making it. */
   mayBeInSummary({ before, after }: Change): boolean {
+    if (this.#labels.length > 0) return true;
     return this.#parts.every((part) => part.isIn(before) || part.isIn(after));
   }
 
   isInSummary(summary: CompareSummary): boolean {
+    if (this.#labels.some((isShown) => isShown(summary))) return true;
     const changes = [summary, ...(summary.others ?? [])].map(({ left, right }) =>
       [left, right].filter((side) => side !== null).join(' → '),
     );

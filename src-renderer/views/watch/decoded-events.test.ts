@@ -8,7 +8,7 @@ import { secret } from '#services/values/testing/secrets.ts';
 import { SPELLINGS } from '#services/values/testing/spellings.ts';
 import { ValueDecoder } from '#services/values/value-decoder.ts';
 import { exportJsonLines } from './events/event-export.ts';
-import { EventList } from './events/event-list.svelte.ts';
+import { EventList, type SearchTiming } from './events/event-list.svelte.ts';
 import { batchOf, event, utf8 } from './testing/bench.ts';
 
 /** Returns a client of the real decoder, and the number of values in each of its calls. */
@@ -22,13 +22,17 @@ function setup() {
   return { sizes, decoder: new DecoderClient({ call } as unknown as ContractClient, 'c1') };
 }
 
-function soon(run: () => void): () => void {
-  const timer = setImmediate(run);
-  return () => clearImmediate(timer);
-}
+/** The clock stands still, so that a stall of the machine cannot end a time slice. */
+const timing: SearchTiming = {
+  nowMs: () => 0,
+  schedule: (run) => {
+    const timer = setImmediate(run);
+    return () => clearImmediate(timer);
+  },
+};
 
 async function filtered(decoder: DecoderClient, values: Uint8Array[], text: string) {
-  const list = new EventList(soon, undefined, 0, decoder);
+  const list = new EventList(timing, undefined, 0, decoder);
   const events = values.map((value, i) => event(i + 1, { value }));
   list.push([{ batch: batchOf(...events), from: 0, pastTo: 0 }]);
   list.narrow('all', text);
@@ -49,7 +53,7 @@ test('the filter searches plain values without a call, and ignores the case of a
 });
 
 test('every word must be in the key or in the readable value, as in Keys', async () => {
-  const list = new EventList(soon, undefined, 0, setup().decoder);
+  const list = new EventList(timing, undefined, 0, setup().decoder);
   const events = [
     event(1, { key: utf8('/配置/订单服务/app.properties'), value: utf8('level = info') }),
     event(2, { key: utf8('/配置/支付/app.json'), value: utf8('{"\\u5317":"info"}') }),
@@ -74,7 +78,7 @@ test('every word must be in the key or in the readable value, as in Keys', async
 });
 
 test('the filter finds what a row shows: the path of a field, its old value, and a deleted value', async () => {
-  const list = new EventList(soon, undefined, 0, setup().decoder);
+  const list = new EventList(timing, undefined, 0, setup().decoder);
   const json = (value: object) => utf8(JSON.stringify(value));
   const deployment = (replicas: number) =>
     json({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: {}, spec: { replicas } });
@@ -113,7 +117,7 @@ test('the filter sends long values to the main process in small parts, and only 
   const file = (n: number) => utf8(`${'# comment\n'.repeat(4_000)}pool.size=${n}\npool.name=a`);
   const { decoder } = setup();
   const summarizeAll = vi.spyOn(decoder, 'summarizeAll');
-  const list = new EventList(soon, undefined, 0, decoder);
+  const list = new EventList(timing, undefined, 0, decoder);
   const events = Array.from({ length: 20 }, (_, i) =>
     event(i + 1, { prevValue: file(i), value: file(i + 1) }),
   );
@@ -139,7 +143,7 @@ test('the filter counts the values that it could not search', async () => {
 
 test('the filter and the export use decoded values, and never secret data', async () => {
   const { decoder } = setup();
-  const list = new EventList(soon, undefined, 0, decoder);
+  const list = new EventList(timing, undefined, 0, decoder);
   const value = secret({ password: 'hunter2' });
   const events = Array.from({ length: 600 }, (_, i) =>
     event(i + 1, { value: i % 2 === 0 ? value : utf8('hunter2') }),

@@ -44,7 +44,7 @@ export class Hold {
     this.isFull = this.count >= MAX_HELD_EVENTS || this.#bytes >= MAX_HELD_BYTES;
   }
 
-  /** Discards the buffered events and keeps buffering. A full hold stays full, because its stream is closed. */
+  /** Discards the buffered events and keeps buffering. A full hold stays full, because later events have been left out. */
   clear(): void {
     this.#arrivals = [];
     this.#bytes = 0;

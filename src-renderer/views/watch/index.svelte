@@ -10,7 +10,7 @@ import Notice from '#components/Notice.svelte';
 import ReadableRanges from '#components/ReadableRanges.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import { useAccess } from '#lib/access.svelte.ts';
-import { typedBytes } from '#lib/bytes.ts';
+import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { copyText } from '#lib/clipboard.ts';
 import { registerCloseTab } from '#lib/close-tab.ts';
 import type { KeyAction } from '#lib/code/actions.ts';
@@ -22,6 +22,7 @@ import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { useKept, useKeptState, useRouteParams } from '#lib/workspace/view-state.svelte.ts';
 import { saveEvents } from './events/event-export.ts';
 import { watchMessages } from './messages.ts';
+import { MAX_RULES } from './notifications/notice-rules.svelte.ts';
 import RulesDialog from './notifications/RulesDialog.svelte';
 import { sentenceOf } from './status.ts';
 import WatchFormBar from './WatchFormBar.svelte';
@@ -58,7 +59,8 @@ const refusal = $derived.by(() => {
   if (isStopped) return w('clusterStopped');
   return board.isFull ? w('tooMany', { max: MAX_SESSIONS }) : null;
 });
-const ruleCount = $derived(board.rules.list.filter(({ isOn }) => isOn).length);
+const ruleCount = $derived(board.rules.enabled.length);
+const unwatchedCount = $derived(board.rules.enabled.filter((rule) => !board.feeds(rule)).length);
 
 $effect(() => {
   if (overview?.revision != null) board.seen.observe(Date.now(), overview.revision);
@@ -72,6 +74,7 @@ useRouteParams({
   }),
   apply: (params) => {
     if (params.key === undefined) showRoutedWatch(params);
+    else if (params.notify === '1') notifyOfKey(typedBytes(params.key));
     else watchKey(typedBytes(params.key), params.prefix === '1' ? 'prefix' : 'key');
   },
   steps: ['watch'],
@@ -98,6 +101,17 @@ function watchKey(key: Uint8Array, scope: Scope): void {
   if (!isStopped && board.show(target) === null) {
     app.toasts.failed(w('tooMany', { max: MAX_SESSIONS }));
   }
+}
+
+/** Adds a rule for every change of a key, and the watch that the rule needs. */
+function notifyOfKey(key: Uint8Array): void {
+  watchKey(key, 'key');
+  if (!board.rules.add({ prefix: key, isKey: true, type: 'any', threshold: 1, seconds: 1 })) {
+    app.toasts.failed(w('rulesFull', { max: MAX_RULES }));
+    return;
+  }
+  app.toasts.done(w('ruleAdded', { key: displayBytes(key) }));
+  if (board.rules.permission === 'default') void board.rules.request();
 }
 
 const actions = {
@@ -229,6 +243,7 @@ async function exportEvents(session: WatchSession): Promise<void> {
     <p class="say ell" data-testid="watch-say">
       {sentenceOf(board, w)}
       {#if ruleCount > 0}<button type="button" class="link" onclick={actions.rules}>{w('rulesOn', { n: ruleCount })}</button>{/if}
+      {#if unwatchedCount > 0}<span class="t-warn" data-testid="rules-unwatched">{w('rulesUnwatched', { n: unwatchedCount })}</span>{/if}
     </p>
     <div class="acts">
       <Button

@@ -7,13 +7,21 @@ import {
   MAX_WINDOW_SECONDS,
   type NoticeRule,
   type SavedRules,
+  type WaitingNotice,
 } from './notifications/notice-rules.svelte.ts';
 import type { WatchTarget } from './watch-target.ts';
 
-export interface SavedWatch extends WatchTarget {
+/** How far a watch has got. Earlier versions saved no revisions, and 0 stands for an unknown one. */
+export interface WatchProgress {
   /** The number of events that are not replayed. */
   dropped: number;
+  /** The list has had all events up to this revision. */
+  listedTo?: number;
+  /** The notification rules have had all events up to this revision. */
+  observedTo?: number;
 }
+
+export interface SavedWatch extends WatchTarget, WatchProgress {}
 
 /**
  * The watches to reopen after a reload. Their positions are saved on unload, and the events are replayed from the
@@ -48,12 +56,13 @@ export function takeWatches(
 
 const listSlot = (clusterId: string) => `raftdeck.watch-list.${clusterId}`;
 const rulesSlot = (clusterId: string) => `raftdeck.watch-rules.${clusterId}`;
+const noticesSlot = (clusterId: string) => `raftdeck.watch-notices.${clusterId}`;
 const watchesSlot = (clusterId: string) => `raftdeck.watches.${clusterId}`;
 
 /** The watches that survive a restart, in the workspace. The list has no positions, so they start at the current revision. */
 export function loadWatchList(workspace: TextStorage, clusterId: string): WatchTarget[] {
   const { targets } = readWatches(workspace, listSlot(clusterId), MAX_LISTED);
-  return targets.map(({ dropped, ...target }) => target);
+  return targets.map(({ dropped, listedTo, observedTo, ...target }) => target);
 }
 
 export function saveWatchList(
@@ -106,6 +115,23 @@ export function hasActiveRule(workspace: TextStorage, clusterId: string): boolea
   return Array.isArray(raw) && raw.flatMap(toRule).some(({ isOff }) => !isOff);
 }
 
+/** Saves the notifications that wait for a cooldown, so that the next window shows them. */
+export function saveNotices(
+  store: TextStorage,
+  clusterId: string,
+  notices: readonly WaitingNotice[],
+): void {
+  if (notices.length === 0) return;
+  const saved = notices.map((notice) => ({ ...notice, key: notice.key.toHex() }));
+  write(store, noticesSlot(clusterId), saved);
+}
+
+export function takeNotices(store: TextStorage, clusterId: string): WaitingNotice[] {
+  const raw = parseEntry(store.getItem(noticesSlot(clusterId)));
+  write(store, noticesSlot(clusterId), null);
+  return Array.isArray(raw) ? raw.flatMap(toNotice) : [];
+}
+
 function write(store: TextStorage, slot: string, value: unknown): void {
   try {
     if (value === null) store.removeItem(slot);
@@ -123,6 +149,10 @@ function isCount(value: unknown, min: number, max: number): value is number {
   return Number.isSafeInteger(value) && Number(value) >= min && Number(value) <= max;
 }
 
+function toCount(value: unknown): number {
+  return isCount(value, 0, Number.MAX_SAFE_INTEGER) ? value : 0;
+}
+
 function oneOf<T extends string>(value: unknown, ...choices: readonly T[]): T | undefined {
   return choices.find((choice) => choice === value);
 }
@@ -136,8 +166,28 @@ function toTarget(raw: unknown): SavedWatch[] {
   if (key === null || rangeEnd === null || scope === undefined) return [];
   if (scope === 'key' && key.length === 0) return [];
   if (!isCount(startRevision, 0, Number.MAX_SAFE_INTEGER)) return [];
-  const dropped = isCount(raw.dropped, 0, Number.MAX_SAFE_INTEGER) ? raw.dropped : 0;
-  return [{ scope, key, rangeEnd, startRevision, only, dropped }];
+  const progress = {
+    dropped: toCount(raw.dropped),
+    listedTo: toCount(raw.listedTo),
+    observedTo: toCount(raw.observedTo),
+  };
+  return [{ scope, key, rangeEnd, startRevision, only, ...progress }];
+}
+
+function toNotice(raw: unknown): WaitingNotice[] {
+  if (!isRecord(raw)) return [];
+  const key = toBytes(raw.key);
+  if (key === null || typeof raw.ruleId !== 'string') return [];
+  return [
+    {
+      ruleId: raw.ruleId,
+      count: toCount(raw.count),
+      firstRevision: toCount(raw.firstRevision),
+      revision: toCount(raw.revision),
+      key,
+      isDelete: raw.isDelete === true,
+    },
+  ];
 }
 
 function toRule(raw: unknown): NoticeRule[] {
@@ -147,5 +197,8 @@ function toRule(raw: unknown): NoticeRule[] {
   const { threshold, seconds } = raw;
   if (prefix === null || type === undefined) return [];
   if (!isCount(threshold, 1, MAX_THRESHOLD) || !isCount(seconds, 1, MAX_WINDOW_SECONDS)) return [];
-  return [{ prefix, type, threshold, seconds, ...(raw.isOff === true && { isOff: true }) }];
+  const rule: NoticeRule = { prefix, type, threshold, seconds };
+  if (raw.isKey === true) rule.isKey = true;
+  if (raw.isOff === true) rule.isOff = true;
+  return [rule];
 }

@@ -4,12 +4,13 @@ import type { Schedule } from './frame-schedule.ts';
 import type { Arrival } from './hold.svelte.ts';
 import { ObservedRevisions } from './lag.svelte.ts';
 import {
+  type MatchedEvent,
   type NoticeRule,
   NoticeRules,
   type Notifier,
   type SavedRules,
 } from './notifications/notice-rules.svelte.ts';
-import type { SavedWatches } from './saved-watches.ts';
+import type { SavedWatches, WatchProgress } from './saved-watches.ts';
 import { WatchSession } from './watch-session.svelte.ts';
 import { covers, sameTarget, startsWith, type WatchTarget } from './watch-target.ts';
 
@@ -61,19 +62,19 @@ export class WatchBoard {
   );
 
   /** Opens and shows a new watch. Returns null if the limit is reached. */
-  start(target: WatchTarget, dropped = 0): WatchSession | null {
+  start(target: WatchTarget, progress?: WatchProgress): WatchSession | null {
     if (this.isFull) return null;
-    const session = this.#open(target, dropped);
+    const session = this.#open(target, progress);
     this.activeId = session.id;
     return session;
   }
 
-  #open(target: WatchTarget, dropped = 0): WatchSession {
+  #open(target: WatchTarget, progress?: WatchProgress): WatchSession {
     const session = new WatchSession({
       ...this.#options,
       id: ++this.#lastId,
       target,
-      dropped,
+      progress,
       seen: this.seen,
       observe: (from, arrival) => this.#observe(from, arrival),
     });
@@ -121,9 +122,9 @@ export class WatchBoard {
   }
 
   /** Returns whether an open watch receives any events that the rule matches. */
-  feeds({ prefix, type }: NoticeRule): boolean {
+  feeds({ prefix, isKey, type }: NoticeRule): boolean {
     return this.sessions.some(({ isOpen, target }) => {
-      const key = startsWith(target.key, prefix) ? target.key : prefix;
+      const key = !isKey && startsWith(target.key, prefix) ? target.key : prefix;
       const isDelete = (type === 'any' ? target.only : type) === 'delete';
       return isOpen && covers(target, key, isDelete);
     });
@@ -131,9 +132,7 @@ export class WatchBoard {
 
   /** Returns the watches to reopen after a reload. */
   saved(): SavedWatches {
-    const running = this.sessions.filter(
-      ({ isOpen, hold, status }) => isOpen || hold.isFull || status === 'lost',
-    );
+    const running = this.sessions.filter(({ isOpen, status }) => isOpen || status === 'lost');
     return {
       targets: running.map((session) => session.saved(MAX_REPLAYED_EVENTS)),
       active: running.findIndex((session) => session.id === this.activeId),
@@ -141,7 +140,9 @@ export class WatchBoard {
   }
 
   restore({ targets, active }: SavedWatches): void {
-    for (const { dropped, ...target } of targets) this.start(target, dropped);
+    for (const { dropped, listedTo = 0, observedTo = 0, ...target } of targets) {
+      this.start(target, { dropped, listedTo, observedTo });
+    }
     this.activeId = (this.sessions[active] ?? this.sessions[0])?.id ?? null;
   }
 
@@ -173,29 +174,18 @@ export class WatchBoard {
     this.activeId = null;
   }
 
-  /** Passes events to the notification rules. An event that matches several watches counts only for the first. */
+  /** Passes events to the notification rules. An event that several watches receive counts for the first that does. */
   #observe(session: WatchSession, { batch, from }: Arrival): void {
-    if (!this.rules.isAnyOn) return;
-    const before = this.sessions.slice(0, this.sessions.indexOf(session));
+    if (this.rules.enabled.length === 0) return;
+    const others = this.sessions.filter((other) => other !== session);
+    const events: MatchedEvent[] = [];
     for (let i = from; i < batch.length; i++) {
-      // Events from before the watch do not count.
-      if (batch.modRevision(i) <= session.openedRevision) continue;
-      const key = batch.key(i);
-      const isDelete = batch.isDelete(i);
+      const [key, isDelete, revision] = [batch.key(i), batch.isDelete(i), batch.modRevision(i)];
       if (!this.rules.matchesAny(key, isDelete)) continue;
-      const isSeenBefore = before.some(
-        (other) =>
-          other.status === 'live' && !other.hold.isFull && covers(other.target, key, isDelete),
-      );
-      if (isSeenBefore) continue;
+      if (others.some((other) => other.hasObserved(key, isDelete, revision))) continue;
       const deletion = isDelete ? toDeletion(batch.event(i)) : undefined;
-      this.rules.observe({
-        key,
-        isDelete,
-        revision: batch.modRevision(i),
-        sessionId: session.id,
-        deletion,
-      });
+      events.push({ key, isDelete, revision, deletion, sessionId: session.id });
     }
+    this.rules.observe(events);
   }
 }

@@ -19,7 +19,9 @@ import {
   loadWatchList,
   NO_WATCHES,
   savedRules,
+  saveNotices,
   saveWatches,
+  takeNotices,
   takeWatches,
 } from './saved-watches.ts';
 import { MAX_SESSIONS, WatchBoard } from './watch-board.svelte.ts';
@@ -99,7 +101,7 @@ function createWatchHost(
   };
   const notifier = new DesktopNotifier(client, storageId, presenter, ({ sessionId }) => {
     void client.call('app.showWindow', {}).catch(() => {});
-    if (board.sessions.some(({ id }) => id === sessionId)) board.activeId = sessionId;
+    board.activeId = board.sessions.find(({ id }) => id === sessionId)?.id ?? board.activeId;
     app.goTo(clusterId, 'watch', {});
   });
   const board = new WatchBoard({
@@ -111,6 +113,7 @@ function createWatchHost(
     notifier,
   });
   board.restore(takeWatches(sessionStorage, localStorage, storageId, MAX_SESSIONS));
+  board.rules.restore(takeNotices(localStorage, storageId));
   const sync = new WatchListSync(board, workspace, clusterId);
   sync.run();
   let restored = board.sessions;
@@ -127,7 +130,10 @@ function createWatchHost(
     saveWatches(localStorage, storageId, isOpen ? NO_WATCHES : board.saved());
   });
   const timer = setInterval(() => board.tick(), TICK_MS);
-  const save = () => saveWatches(sessionStorage, storageId, board.saved());
+  const save = (): void => {
+    saveWatches(sessionStorage, storageId, board.saved());
+    saveNotices(localStorage, storageId, board.rules.waiting);
+  };
   window.addEventListener('pagehide', save);
   return {
     board,

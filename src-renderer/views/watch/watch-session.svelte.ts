@@ -12,8 +12,8 @@ import type { Schedule } from './frame-schedule.ts';
 import { type Arrival, Hold, type HoldReason } from './hold.svelte.ts';
 import { Lag, ObservedRevisions } from './lag.svelte.ts';
 import { RateHistory } from './rate-history.svelte.ts';
-import type { SavedWatch } from './saved-watches.ts';
-import { targetEnd, type WatchTarget } from './watch-target.ts';
+import type { SavedWatch, WatchProgress } from './saved-watches.ts';
+import { covers, targetEnd, type WatchTarget } from './watch-target.ts';
 
 /** Flushes without waiting for a frame at this many events, because a background tab gets no frames. */
 export const MAX_WAITING_EVENTS = 5_000;
@@ -21,7 +21,7 @@ export const MAX_WAITING_EVENTS = 5_000;
 /** A watch that takes this long to start lists that time as a gap. */
 const LATE_START_MS = 5_000;
 
-/** Receives every event on arrival, even while the list is frozen. */
+/** Receives every new event once, on arrival, even while the list is frozen. */
 export type Observe = (session: WatchSession, arrival: Arrival) => void;
 
 export interface SessionOptions {
@@ -32,8 +32,8 @@ export interface SessionOptions {
   schedule: Schedule;
   nowMs: () => number;
   log?: EventLog | undefined;
-  /** The number of events that were discarded before a reload. */
-  dropped?: number | undefined;
+  /** How far the watch had got before a reload. */
+  progress?: WatchProgress | undefined;
   /** The store's revisions as observed outside this watch, for lag detection. */
   seen?: ObservedRevisions | undefined;
   observe?: Observe;
@@ -84,7 +84,15 @@ export class WatchSession {
 
   readonly #options: SessionOptions;
   #cursor: WatchCursor;
-  #openedRevision = 0;
+  #hasOpened = false;
+  /** The events up to this revision were listed before a reload, so none of them counts as missed. */
+  #listedTo: number;
+  /** The events up to this revision are not observed, because they precede the watch or have been observed before. */
+  #observedTo: number;
+  /** The stream's position when the hold began. */
+  #heldAfter = 0;
+  /** Where the list continues after its hold has filled. Meanwhile, the stream runs only for `observe`. */
+  #overflow: { cursor: WatchCursor; checkpoint: WatchCheckpoint | undefined } | null = null;
   #task = new Task();
   #cancelFrame: (() => void) | null = null;
   #incoming: Arrival[] = [];
@@ -102,7 +110,10 @@ export class WatchSession {
     this.#options = options;
     this.wantedSinceMs = options.nowMs();
     const decoder = decoderOf(options.client, options.clusterId);
-    this.events = new EventList(options.schedule, options.log, options.dropped, decoder);
+    const { dropped, listedTo = 0, observedTo = 0 } = options.progress ?? {};
+    this.#listedTo = listedTo;
+    this.#observedTo = observedTo;
+    this.events = new EventList(options, options.log, dropped, decoder);
     this.lag = new Lag(options.seen ?? new ObservedRevisions());
     this.rate = new RateHistory(options.nowMs());
     this.#cursor = new WatchCursor(options.target.startRevision);
@@ -114,12 +125,7 @@ export class WatchSession {
     // Reactive to the status and the list rather than to every batch.
     void this.status;
     void this.events.kept;
-    return Math.max(0, this.#cursor.startedRevision);
-  }
-
-  /** The store's revision when the watch first opened. Events up to it are history. */
-  get openedRevision(): number {
-    return this.#openedRevision;
+    return Math.max(0, (this.#overflow?.cursor ?? this.#cursor).startedRevision);
   }
 
   get selected(): LogEvent | undefined {
@@ -139,6 +145,12 @@ export class WatchSession {
   /** Whether the retained or buffered events have a gap. */
   get hasGap(): boolean {
     return this.events.hasGap || this.hold.hasGap;
+  }
+
+  /** Returns whether this watch has already passed an event to `observe`. */
+  hasObserved(key: Uint8Array, isDelete: boolean, revision: number): boolean {
+    const isPassed = this.#observedTo < revision && revision <= this.#cursor.position;
+    return isPassed && this.status === 'live' && covers(this.target, key, isDelete);
   }
 
   /** Selects an event and freezes the list until `closeDetail` or `resume`. */
@@ -177,11 +189,15 @@ export class WatchSession {
 
   /** Shows the buffered events and resumes live updates. */
   resume(): void {
-    const wasFull = this.hold.isFull;
     this.selectedSeq = null;
     this.#atEnd = true;
     this.events.push(this.hold.end());
-    if (wasFull) this.#connect();
+    if (this.#overflow === null) return;
+    this.#observedTo = Math.max(this.#observedTo, this.#cursor.position);
+    this.#cursor = this.#overflow.cursor;
+    this.#checkpoint = this.#overflow.checkpoint;
+    this.#overflow = null;
+    if (this.status !== 'stopped') this.#connect();
   }
 
   /** Discards the listed and buffered events without stopping the stream. */
@@ -211,21 +227,29 @@ export class WatchSession {
 
   /** Returns the state that reopens this watch and replays about `events` of its latest events. */
   saved(events: number): SavedWatch {
+    this.#flush();
     const { nextRevision, position, startedRevision } = this.#cursor;
+    const { count, hasGap, isFull } = this.hold;
+    const shownTo =
+      count > 0 || hasGap || isFull ? this.#heldAfter : Math.max(position, startedRevision);
     const { revision, dropped } = this.events.tail(events) ?? {
-      revision: nextRevision === 0 ? 0 : Math.max(position, startedRevision) + 1,
+      revision: nextRevision === 0 ? 0 : shownTo + 1,
       dropped: this.events.dropped,
     };
-    return { ...this.target, startRevision: revision, dropped };
+    return {
+      ...this.target,
+      startRevision: revision,
+      dropped,
+      listedTo: Math.max(this.#listedTo, shownTo),
+      observedTo: Math.max(this.#observedTo, this.#hasOpened ? position : 0),
+    };
   }
 
   /** Call it about once a second. */
   tick(): void {
     const nowMs = this.#options.nowMs();
     this.lag.tick(nowMs);
-    // A full hold has closed the stream.
-    const isNow = this.status === 'live' && !this.hold.isFull && !this.lag.isLate;
-    this.rate.tick(nowMs, isNow);
+    this.rate.tick(nowMs, this.status === 'live' && !this.lag.isLate);
   }
 
   dispose(): void {
@@ -239,6 +263,7 @@ export class WatchSession {
   #beginHold(reason: HoldReason): void {
     // Events that arrived before the hold belong in the list, even if they are not drawn yet.
     this.#flush();
+    this.#heldAfter = this.#cursor.position;
     this.hold.begin(reason, this.#options.nowMs());
   }
 
@@ -246,7 +271,7 @@ export class WatchSession {
     this.#cursor.endStream();
     const startRevision = this.#cursor.nextRevision;
     // A watch that was running resumes without a prompt.
-    const followsOutage = this.status === 'lost' && this.openedRevision > 0;
+    const followsOutage = this.status === 'lost' && this.#hasOpened;
     this.#task.cancel();
     this.status = 'opening';
     this.error = '';
@@ -300,7 +325,7 @@ export class WatchSession {
         this.readableRanges = item.ranges;
         if (item.isUnchecked) this.isUnchecked = true;
         this.error = '';
-        this.#openedRevision ||= item.revision;
+        if (!this.#hasOpened) this.#firstOpened(item.revision);
         if (this.#cursor.nextRevision === 0) this.#startedAt(item.revision);
         this.lag.opened(item.revision);
         this.#pastTo = item.revision;
@@ -314,13 +339,14 @@ export class WatchSession {
         this.#compacted(item.compactRevision, item.mayLackDeletions);
         return;
       case 'skipped':
-        this.#skipped(item.revision);
+        this.#skipTo(item.revision + 1, { to: item.revision, isSkipped: true });
         return;
       case 'replaced':
         this.replacedRevision = item.revision;
         this.#checkpoint = undefined;
         this.#cursor = new WatchCursor(item.revision + 1);
-        this.#openedRevision = item.revision;
+        this.#listedTo = 0;
+        this.#observedTo = item.revision;
         this.#pastTo = item.revision;
         this.#leaveGap({ from: 0, to: item.revision });
         return;
@@ -343,9 +369,17 @@ export class WatchSession {
     }
   }
 
+  /** Saved revisions that the store has not reached belong to another history. */
+  #firstOpened(revision: number): void {
+    this.#hasOpened = true;
+    this.#observedTo = Math.min(this.#observedTo || revision, revision);
+    if (this.#listedTo > revision) this.#listedTo = 0;
+  }
+
   /** Starts a watch that has no position, and therefore cannot replay what happened while it waited. */
   #startedAt(revision: number): void {
     this.#cursor.advance(revision + 1);
+    this.#heldAfter = revision;
     const idle = { fromMs: this.wantedSinceMs, toMs: this.#options.nowMs() };
     if (idle.toMs - idle.fromMs >= LATE_START_MS) this.#leaveGap({ from: 0, to: revision, idle });
   }
@@ -353,20 +387,17 @@ export class WatchSession {
   /** Records the gap before the revision at which the stream continues. */
   #compacted(compactRevision: number, mayLackDeletions = false): void {
     const to = mayLackDeletions ? compactRevision : compactRevision - 1;
-    const gap = { from: this.#skipTo(compactRevision), to };
-    if (gap.from <= gap.to) this.#leaveGap(gap);
+    this.#skipTo(compactRevision, { to });
   }
 
-  #skipped(to: number): void {
-    this.#leaveGap({ from: this.#skipTo(to + 1), to, isSkipped: true });
-  }
-
-  /** Moves the cursor across a gap, and returns the first revision of that gap. */
-  #skipTo(nextRevision: number): number {
-    const from = this.#cursor.position + 1;
+  /** Moves the cursor across missing revisions, and leaves a gap for those that have never been listed. */
+  #skipTo(nextRevision: number, gap: Omit<Gap, 'from'>): void {
+    const from = Math.max(this.#cursor.position, this.#listedTo) + 1;
     this.#cursor.discardProgress();
     this.#cursor.advance(nextRevision);
-    return from;
+    // Another watch may still receive these revisions, so `hasObserved` must not include them.
+    if (this.#observedTo > 0) this.#observedTo = Math.max(this.#observedTo, nextRevision - 1);
+    if (from <= gap.to) this.#leaveGap({ ...gap, from });
   }
 
   #arrived(batch: EventBatch, isComplete: boolean): void {
@@ -378,7 +409,8 @@ export class WatchSession {
     if (count === 0) return;
     const nowMs = this.#options.nowMs();
     this.rate.add(nowMs, count, this.lag.arrived(nowMs, this.#cursor.startedRevision));
-    this.#options.observe?.(this, arrival);
+    const unobserved = accepted.find((index) => batch.modRevision(index) > this.#observedTo);
+    if (unobserved !== undefined) this.#options.observe?.(this, { batch, from: unobserved });
     this.#keep(arrival);
   }
 
@@ -387,6 +419,7 @@ export class WatchSession {
   }
 
   #keep(arrival: Arrival): void {
+    if (this.hold.isFull) return;
     if (this.hold.reason !== null) {
       this.hold.addArrival(arrival);
       this.events.countHeld(arrival);
@@ -402,10 +435,13 @@ export class WatchSession {
     });
   }
 
-  /** Closes the stream, which later resumes from the store's history. A list that nobody is reading must keep notifying. */
+  /** A list that nobody is reading returns to live. Any other stops here, and later continues from the store's history. */
   #onHoldFull(): void {
     if (this.#isHidden && this.hold.reason === 'reading') this.resume();
-    else this.#task.cancel();
+    else if (this.#overflow === null) {
+      this.#overflow = { cursor: this.#cursor, checkpoint: this.#checkpoint };
+      this.#cursor = new WatchCursor(this.#cursor.position + 1);
+    }
   }
 
   #flush(): void {

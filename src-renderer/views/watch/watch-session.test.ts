@@ -1,4 +1,4 @@
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { StreamInput } from '#contract/streams.ts';
 import type { WatchItem } from '#contract/watch/watch.ts';
@@ -7,7 +7,16 @@ import type { EventList } from './events/event-list.svelte.ts';
 import { EventLog, type LogEvent } from './events/event-log.ts';
 import { gapOf } from './events/gap.ts';
 import { MAX_HELD_EVENTS } from './hold.svelte.ts';
-import { Bench, batch, event, events, opened, target, utf8 } from './testing/bench.ts';
+import {
+  Bench,
+  batch,
+  completeBatch,
+  event,
+  events,
+  opened,
+  target,
+  utf8,
+} from './testing/bench.ts';
 import { MAX_SESSIONS } from './watch-board.svelte.ts';
 import { MAX_WAITING_EVENTS, type WatchSession } from './watch-session.svelte.ts';
 import type { WatchTarget } from './watch-target.ts';
@@ -93,7 +102,7 @@ describe('a watch', () => {
     expect(session.events.at(4)?.modRevision).toBe(15);
   });
 
-  test('closes the stream when the hold is full and continues without loss or repetition', () => {
+  test('stops buffering when the hold is full, and continues without loss or repetition', () => {
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened);
@@ -102,8 +111,9 @@ describe('a watch', () => {
     // Later events in the same delivery are not added twice.
     bench.send(events(11, last), events(last + 1, last + 1));
     expect(session.hold.isFull).toBe(true);
-    expect(bench.opened[0]?.closed).toBe(true);
+    expect([session.hold.count, session.lastRevision]).toEqual([MAX_HELD_EVENTS, last]);
     session.resume();
+    expect(bench.opened[0]?.closed).toBe(true);
     expect(bench.startRevision).toBe(last);
     bench.send(batch(event(last), event(last, { name: 'other' }), event(last + 1)));
     bench.draw();
@@ -186,9 +196,6 @@ describe('a watch', () => {
   });
 
   test('filters existing and new events by type and text', async () => {
-    // On a busy machine, the real clock can end the time slice of the search before its first event.
-    const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-    onTestFinished(() => clock.mockRestore());
     const bench = new Bench();
     const session = bench.session();
     bench.send(opened, batch(event(11, { name: 'a' }), event(12, { name: 'b', type: 'delete' })));
@@ -414,16 +421,6 @@ describe('a watch', () => {
     board.tick();
     expect([session.lag.behind, session.rate.perSecond]).toEqual([null, 0]);
   });
-
-  test('has no rate while a full hold keeps its stream closed', () => {
-    const bench = new Bench();
-    const session = bench.session();
-    bench.send(opened);
-    session.pause();
-    bench.send(events(11, 10 + MAX_HELD_EVENTS));
-    session.tick();
-    expect(session.rate.perSecond).toBeNull();
-  });
 });
 
 describe('the board', () => {
@@ -468,6 +465,28 @@ describe('the board', () => {
     next.draw();
     expect([again.active?.events.kept, again.active?.events.dropped]).toEqual([1_000, 490]);
   });
+
+  test.each([
+    ['had been listed', false, 15, []],
+    ['were written after the reload', false, 18, [{ from: 17, to: 17 }]],
+    ['were only buffered', true, 15, [{ from: 12, to: 14 }]],
+  ])(
+    'marks a gap after a reload only for unlisted revisions, if the compacted ones %s',
+    async (_, pauses, compactRevision, gaps) => {
+      const bench = new Bench();
+      const board = bench.board();
+      const session = board.start(target(''));
+      bench.send(opened, completeBatch(event(11)));
+      if (pauses) session?.pause();
+      bench.send(completeBatch(event(12)), { kind: 'progress', revision: 16 });
+      const again = bench.board();
+      again.restore(board.saved());
+      bench.send({ kind: 'compacted', compactRevision }, { ...opened, revision: 18 });
+      bench.draw();
+      const rows = await rowsOf(again.active as WatchSession);
+      expect(rows.flatMap((row) => gapOf(row) ?? [])).toEqual(gaps);
+    },
+  );
 
   test('rejects watches beyond the limit, and activates another when one is closed', () => {
     const bench = new Bench();

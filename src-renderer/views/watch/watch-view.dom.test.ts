@@ -5,7 +5,7 @@ import type { AppInfo } from '#contract/app/app.ts';
 import type { WatchEventView } from '#contract/watch/watch.ts';
 import { setAccess } from '#lib/access.svelte.ts';
 import type { AppContext } from '#lib/context.ts';
-import type { ViewProps } from '#lib/view.ts';
+import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { secret } from '#services/values/testing/secrets.ts';
 import { ValueDecoder } from '#services/values/value-decoder.ts';
@@ -14,6 +14,7 @@ import { FakeClient, summary } from '#testing/fake-client.ts';
 import EventCells from './events/EventCells.svelte';
 import WatchView from './index.svelte';
 import { watchMessages } from './messages.ts';
+import RulesDialog from './notifications/RulesDialog.svelte';
 import PaneBar from './PaneBar.svelte';
 import PaneNotices from './PaneNotices.svelte';
 import { sentenceOf } from './status.ts';
@@ -127,14 +128,18 @@ test('the pause button counts the buffered events and shows them', async () => {
   expect([textOf(button), textOf(await bar.find('watch-count'))]).toEqual(['Pause', '12 events']);
 });
 
-function renderView(cluster = summary(), change: Partial<AppContext> = {}) {
+function renderView(
+  cluster = summary(),
+  change: Partial<AppContext> = {},
+  params: ViewParams = {},
+) {
   const fake = new FakeClient();
   const withAccess: Component<ViewProps> = (anchor, props) => {
     setAccess(() => props);
-    setViewScope({ params: {}, setRouteParams: () => {}, keep: (_, make) => make() });
+    setViewScope({ params, setRouteParams: () => {}, keep: (_, make) => make() });
     return WatchView(anchor, props);
   };
-  const props = { cluster, overview: null, client: fake.client, params: {} };
+  const props = { cluster, overview: null, client: fake.client, params };
   const page = renderInApp(withAccess, props, fakeApp({ cluster, ...change }));
   const watch = async (prefix: string) => {
     await page.click('watch-new');
@@ -145,6 +150,32 @@ function renderView(cluster = summary(), change: Partial<AppContext> = {}) {
     [...page.view.querySelectorAll('.strip li')].map((tab) => textOf(tab.querySelector('.name')));
   return { ...page, fake, watch, tabs };
 }
+
+test("a key's menu starts its watch and its rule, and the header warns once that watch fails", async () => {
+  const { fake, find, tabs } = renderView(summary(), {}, { key: '/flag', notify: '1' });
+  expect(fake.lastStream('watch.open').input).toMatchObject({
+    key: utf8('/flag'),
+    rangeEnd: undefined,
+  });
+  expect(tabs()).toEqual(['/flag']);
+  expect(textOf(await find('watch-say'))).toMatch(/1 notification rule is on\.$/);
+  fake.lastStream('watch.open').push({ kind: 'failed', error: 'reset' });
+  expect(textOf(await find('rules-unwatched'))).toBe('1 cannot notify without a running watch.');
+});
+
+test('submitting the form of a rule twice adds one rule', async () => {
+  const { rules } = new Bench().board();
+  const page = renderInApp(RulesDialog, {
+    open: true,
+    rules,
+    isWatched: () => true,
+    onclose: () => {},
+  });
+  await page.type('rule-prefix', '/config/');
+  await page.click('rule-add');
+  await page.click('rule-add');
+  expect(rules.enabled).toMatchObject([{ prefix: utf8('/config/') }]);
+});
 
 test('typing the title of a prefix watches that prefix', async () => {
   const { fake, watch, tabs } = renderView();

@@ -113,6 +113,12 @@ export function useObjectMenus(model: KeysModel, { cluster, refusal }: MenuHost)
         icon: 'activity',
         run: () => app.navigate('watch', { key: shown, ...(isFolder && { prefix: '1' }) }),
       },
+      can(cluster(), 'watch') &&
+        !isFolder && {
+          id: 'key-notify',
+          label: w('notify'),
+          run: () => app.navigate('watch', { key: shown, notify: '1' }),
+        },
     ];
   }
 

@@ -44,11 +44,12 @@ export class EventFilter {
   ) {
     this.#type = type;
     const words = parseSearchWords(text);
+    this.#labels = new LabelSearch(words);
+    const labelsWith = (word: string) => this.#labels.ofSummaries(word);
     this.#changes = new ChangeFilter(
-      { words, decodesKeys: true, ...toHiddenKeys(hidden) },
+      { words, decodesKeys: true, labelsWith, ...toHiddenKeys(hidden) },
       decoder,
     );
-    this.#labels = new LabelSearch(words);
   }
 
   /** Whether the filter matches every event. */

@@ -10,6 +10,12 @@ import { gapOf, isGapAt } from './gap.ts';
 /** The time budget of a search per frame. */
 const SEARCH_SLICE_MS = 8;
 
+/** The frames in which a long search continues, and the clock that limits its time in each. */
+export interface SearchTiming {
+  schedule: Schedule;
+  nowMs: () => number;
+}
+
 /** A reactive, filtered view of a watch's event log. */
 export class EventList {
   shownType = $state<ShownType>('all');
@@ -23,7 +29,7 @@ export class EventList {
   #version = $state(0);
 
   readonly #log: EventLog;
-  readonly #schedule: Schedule;
+  readonly #timing: SearchTiming;
   readonly #decoder: FilterDecoder | undefined;
   /** The filter that is waiting for the main process, if any. */
   #decoding: EventFilter | null = null;
@@ -39,13 +45,13 @@ export class EventList {
   #cancelSearch: (() => void) | null = null;
 
   constructor(
-    schedule: Schedule,
+    timing: SearchTiming,
     log = new EventLog(),
     droppedBefore = 0,
     decoder?: FilterDecoder,
   ) {
     this.#decoder = decoder;
-    this.#schedule = schedule;
+    this.#timing = timing;
     this.#log = log;
     this.#droppedBefore = droppedBefore;
   }
@@ -177,7 +183,7 @@ export class EventList {
   /** Counts events that are held back, until the next `push` or `clear`. */
   countHeld(arrival: Arrival): void {
     if (this.#held === null) {
-      this.#held = new EventList(this.#schedule, undefined, 0, this.#decoder);
+      this.#held = new EventList(this.#timing, undefined, 0, this.#decoder);
       this.#narrowHeld();
     }
     this.#held.push([arrival]);
@@ -230,14 +236,14 @@ export class EventList {
   #search(): void {
     this.#cancelSearch?.();
     this.#cancelSearch = null;
-    const untilMs = performance.now() + SEARCH_SLICE_MS;
+    const { schedule, nowMs } = this.#timing;
+    const untilMs = nowMs() + SEARCH_SLICE_MS;
     this.isSearching =
-      !this.#filter.isOff &&
-      !this.#filter.scanNewEvents(this.#log, () => performance.now() < untilMs);
+      !this.#filter.isOff && !this.#filter.scanNewEvents(this.#log, () => nowMs() < untilMs);
     if (!this.isSearching) this.#countArrived();
     this.#version++;
     if (this.#filter.isWaiting) void this.#decodeNext(this.#filter);
-    else if (this.isSearching) this.#cancelSearch = this.#schedule(() => this.#search());
+    else if (this.isSearching) this.#cancelSearch = schedule(() => this.#search());
   }
 
   async #decodeNext(filter: EventFilter): Promise<void> {

@@ -41,11 +41,16 @@ $effect(() => {
 const problem = $derived.by(() => {
   if (!form.tried || form.problem === null) return null;
   const texts = {
+    key: w('keyEmpty'),
     threshold: w('thresholdBad', { max: MAX_THRESHOLD }),
     seconds: w('secondsBad', { max: MAX_WINDOW_SECONDS }),
   };
   return texts[form.problem];
 });
+
+function keysOf({ prefix, isKey }: NoticeRule): string {
+  return prefix.length === 0 ? w('everyKey') : `${displayBytes(prefix)}${isKey ? '' : '*'}`;
+}
 
 function describeRule(rule: NoticeRule): string {
   const types = { any: w('ruleAny'), put: w('rulePut'), delete: w('ruleDelete') };
@@ -64,8 +69,8 @@ function submit(event: SubmitEvent): void {
   if (rules.isFull) return;
   const rule = form.submit();
   if (rule === null) return;
+  // The field keeps its text, because a second Enter in an empty one would add a rule for all keys.
   rules.add(rule);
-  form.prefix = '';
   if (permission === 'default') void requestPermission();
 }
 </script>
@@ -84,15 +89,15 @@ function submit(event: SubmitEvent): void {
   {#if rules.list.length > 0}
     <ul aria-label={w('rulesTitle')}>
       {#each rules.list as running (running.id)}
-        {@const prefix = displayBytes(running.rule.prefix)}
+        {@const keys = keysOf(running.rule)}
         <li data-testid="watch-rule">
           <Checkbox
             checked={running.isOn}
-            label={w('ruleOn', { prefix: prefix === '' ? w('everyKey') : prefix })}
+            label={w('ruleOn', { keys })}
             onchange={(on) => rules.setOn(running.id, on)}
           />
           <div class="what">
-            <p class="mono ell" title={prefix}>{prefix === '' ? w('everyKey') : `${prefix}*`}</p>
+            <p class="mono ell" title={keys}>{keys}</p>
             <p class="xs faint">{describeRule(running.rule)}</p>
             {#if !isWatched(running.rule)}<p class="xs t-warn">{w('ruleUnwatched')}</p>{/if}
           </div>
@@ -105,7 +110,7 @@ function submit(event: SubmitEvent): void {
           <IconButton
             icon="trash"
             size="sm"
-            label={w('ruleRemove', { prefix: prefix === '' ? w('everyKey') : prefix })}
+            label={w('ruleRemove', { keys })}
             testid="rule-remove"
             onclick={() => rules.remove(running.id)}
           />
@@ -114,13 +119,28 @@ function submit(event: SubmitEvent): void {
     </ul>
   {/if}
   <form aria-label={w('ruleNew')} onsubmit={submit}>
-    <TextField
-      bind:value={form.prefix}
-      label={w('rulePrefix')}
-      placeholder={w('rulePlaceholder')}
-      mono
-      testid="rule-prefix"
-    />
+    <div class="keys">
+      <Segments
+        value={form.scope}
+        label={w('scopeLabel')}
+        options={[
+          { value: 'prefix' as const, label: w('scopePrefix') },
+          { value: 'key' as const, label: w('scopeKey') },
+        ]}
+        testid="rule-scope"
+        onchange={(scope) => (form.scope = scope)}
+      />
+      <div data-autofocus>
+        <TextField
+          bind:value={form.prefix}
+          label={w('keyLabel')}
+          hideLabel
+          placeholder={w(form.scope === 'key' ? 'keyPlaceholderKey' : 'keyPlaceholderPrefix')}
+          mono
+          testid="rule-prefix"
+        />
+      </div>
+    </div>
     <div class="row">
       <Segments
         value={form.type}
@@ -175,6 +195,12 @@ function submit(event: SubmitEvent): void {
   }
   form {
     display: grid;
+    gap: var(--s-2);
+  }
+  .keys {
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    align-items: center;
     gap: var(--s-2);
   }
   .row {

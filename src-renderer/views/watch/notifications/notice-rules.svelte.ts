@@ -1,5 +1,5 @@
 import type { Deletion } from '#contract/leases/ended.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { startsWith } from '../watch-target.ts';
 
 export const MAX_RULES = 20;
@@ -11,6 +11,8 @@ export const COOLDOWN_MS = 30_000;
 export interface NoticeRule {
   /** The key prefix. An empty prefix matches all keys. */
   prefix: Uint8Array;
+  /** The prefix is a complete key, and longer keys do not match. */
+  isKey?: true;
   type: 'any' | 'put' | 'delete';
   /** The number of events that triggers a notification. */
   threshold: number;
@@ -28,8 +30,8 @@ export interface SavedRules {
 }
 
 /** Identifies a rule in every window, whether it is enabled or not. */
-function idOf({ prefix, type, threshold, seconds }: NoticeRule): string {
-  return `${type} ${threshold} ${seconds} ${prefix.toHex()}`;
+function idOf({ prefix, isKey, type, threshold, seconds }: NoticeRule): string {
+  return `${type} ${threshold} ${seconds} ${prefix.toHex()}${isKey ? ' key' : ''}`;
 }
 
 export type Permission = 'default' | 'granted' | 'denied' | 'unsupported';
@@ -47,16 +49,21 @@ export interface Notice {
   isDelete: boolean;
   /** Describes that event if it is a deletion. */
   deletion?: Deletion | undefined;
-  sessionId: number;
+  /** The watch that received it, unless that was before a reload. */
+  sessionId?: number;
 }
 
-interface MatchedEvent {
+export interface MatchedEvent {
   key: Uint8Array;
   revision: number;
   isDelete: boolean;
   deletion?: Deletion | undefined;
-  sessionId: number;
+  sessionId?: number;
 }
+
+/** A notification that waits for the end of a cooldown, in the form that survives a reload. */
+export type WaitingNotice = Pick<Notice, 'ruleId' | 'count' | 'firstRevision'> &
+  Pick<MatchedEvent, 'key' | 'revision' | 'isDelete'>;
 
 /** Delivers notifications: to the desktop, or to a test. */
 export interface Notifier {
@@ -97,9 +104,9 @@ export class RunningRule {
   }
 
   matches(key: Uint8Array, isDelete: boolean): boolean {
-    const { type, prefix } = this.rule;
+    const { type, prefix, isKey } = this.rule;
     if (!this.isOn || (type !== 'any' && (type === 'delete') !== isDelete)) return false;
-    return startsWith(key, prefix);
+    return isKey ? equalBytes(key, prefix) : startsWith(key, prefix);
   }
 
   count(event: MatchedEvent, nowMs: number): void {
@@ -133,6 +140,19 @@ export class RunningRule {
       count,
       firstRevision: this.#firstRevision,
     };
+  }
+
+  get waiting(): WaitingNotice | null {
+    if (this.#due === null) return null;
+    const { key, revision, isDelete } = this.#due;
+    const count = this.#seen - this.#seenAtNotice;
+    return { ruleId: this.id, count, firstRevision: this.#firstRevision, key, revision, isDelete };
+  }
+
+  restore({ count, firstRevision, key, revision, isDelete }: WaitingNotice): void {
+    this.#seen += count;
+    this.#firstRevision = firstRevision;
+    this.#due = { key, revision, isDelete, deletion: isDelete ? { key, revision } : undefined };
   }
 
   /** Publishes the count to the UI. Call it about once a second. */
@@ -171,7 +191,9 @@ export class NoticeRules {
     );
     return this.#running;
   });
-  readonly isAnyOn = $derived(this.list.some((rule) => rule.isOn));
+  readonly enabled: readonly NoticeRule[] = $derived(
+    this.list.filter(({ isOn }) => isOn).map(({ rule }) => rule),
+  );
   readonly isFull = $derived(this.list.length >= MAX_RULES);
 
   get permission(): Permission {
@@ -182,8 +204,11 @@ export class NoticeRules {
     return (await this.#notifier?.request()) ?? 'unsupported';
   }
 
-  add(rule: NoticeRule): void {
-    if (!this.isFull) this.#put(rule);
+  /** Adds a rule, or enables an equal one. Returns false if there are too many. */
+  add(rule: NoticeRule): boolean {
+    const fits = !this.isFull || this.#byId.has(idOf(rule));
+    if (fits) this.#put(rule);
+    return fits;
   }
 
   setOn(id: string, isOn: boolean): void {
@@ -210,12 +235,24 @@ export class NoticeRules {
     }
   }
 
-  observe(event: MatchedEvent): void {
+  /** Counts events that have arrived together. Each rule notifies of them at most once. */
+  observe(events: readonly MatchedEvent[]): void {
+    const nowMs = this.#nowMs();
     for (const running of this.list) {
-      if (!running.matches(event.key, event.isDelete)) continue;
-      running.count(event, this.#nowMs());
+      for (const event of events) {
+        if (running.matches(event.key, event.isDelete)) running.count(event, nowMs);
+      }
       this.#notify(running);
     }
+  }
+
+  get waiting(): WaitingNotice[] {
+    return this.list.flatMap(({ waiting }) => waiting ?? []);
+  }
+
+  /** Takes over the notifications of a window that has closed. The next `tick` shows them. */
+  restore(notices: readonly WaitingNotice[]): void {
+    for (const notice of notices) this.list.find(({ id }) => id === notice.ruleId)?.restore(notice);
   }
 
   #notify(running: RunningRule): void {

@@ -1,7 +1,23 @@
 import { expect, test } from 'vitest';
 import { memoryStorage } from '#lib/text-storage.ts';
-import { savedRules } from '../saved-watches.ts';
-import { Bench, batch, event, opened, target, utf8 } from '../testing/bench.ts';
+import { MAX_HELD_EVENTS } from '../hold.svelte.ts';
+import {
+  loadWatches,
+  savedRules,
+  saveNotices,
+  saveWatches,
+  takeNotices,
+} from '../saved-watches.ts';
+import {
+  Bench,
+  batch,
+  completeBatch,
+  event,
+  events,
+  opened,
+  target,
+  utf8,
+} from '../testing/bench.ts';
 import {
   COOLDOWN_MS,
   type Notice,
@@ -27,14 +43,14 @@ test('a rule notifies immediately, then only counts during the cooldown', () => 
   let nowMs = 100_000;
   const rules = new NoticeRules(savedRules(memoryStorage(), 'c1'), () => nowMs, desktop);
   rules.add(rule('/a', { type: 'delete' }));
-  rules.observe({ key: utf8('/a/1'), isDelete: false, revision: 1, sessionId: 1 });
-  rules.observe({ key: utf8('/b'), isDelete: true, revision: 1, sessionId: 1 });
+  rules.observe([{ key: utf8('/a/1'), isDelete: false, revision: 1, sessionId: 1 }]);
+  rules.observe([{ key: utf8('/b'), isDelete: true, revision: 1, sessionId: 1 }]);
   expect(desktop.shown).toEqual([]);
-  rules.observe({ key: utf8('/a/1'), isDelete: true, revision: 1, sessionId: 7 });
+  rules.observe([{ key: utf8('/a/1'), isDelete: true, revision: 1, sessionId: 7 }]);
   expect(desktop.shown).toMatchObject([{ count: 1, key: '/a/1', isDelete: true, sessionId: 7 }]);
-  rules.observe({ key: utf8('/a/2'), isDelete: true, revision: 1, sessionId: 7 });
+  rules.observe([{ key: utf8('/a/2'), isDelete: true, revision: 1, sessionId: 7 }]);
   nowMs += COOLDOWN_MS;
-  rules.observe({ key: utf8('/a/3'), isDelete: true, revision: 1, sessionId: 7 });
+  rules.observe([{ key: utf8('/a/3'), isDelete: true, revision: 1, sessionId: 7 }]);
   expect(desktop.shown.map(({ count }) => count)).toEqual([1, 2]);
   rules.tick();
   expect(rules.list[0]?.met).toBe(3);
@@ -46,12 +62,12 @@ test('a threshold is met only by events within the time window', () => {
   const rules = new NoticeRules(savedRules(memoryStorage(), 'c1'), () => nowMs, desktop);
   rules.add(rule('', { threshold: 3, seconds: 10 }));
   for (let i = 0; i < 6; i++) {
-    rules.observe({ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 });
+    rules.observe([{ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 }]);
     nowMs += 6_000;
   }
   expect(desktop.shown).toEqual([]);
-  rules.observe({ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 });
-  rules.observe({ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 });
+  rules.observe([{ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 }]);
+  rules.observe([{ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 }]);
   expect(desktop.shown).toHaveLength(1);
 });
 
@@ -63,11 +79,11 @@ test('a rule fires without notification permission, and a disabled rule does not
   rules.add(rule('k'));
   const [first, second] = rules.list;
   if (second !== undefined) rules.setOn(second.id, false);
-  rules.observe({ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 });
+  rules.observe([{ key: utf8('k'), isDelete: false, revision: 1, sessionId: 1 }]);
   rules.tick();
   expect([first?.met, second?.met, desktop.shown.length]).toEqual([1, 0, 1]);
   rules.remove(first?.id ?? '');
-  expect(rules.isAnyOn).toBe(false);
+  expect(rules.enabled).toEqual([]);
 });
 
 test('overlapping watches count an event once, and ignore historical events', () => {
@@ -82,7 +98,7 @@ test('overlapping watches count an event once, and ignore historical events', ()
   for (const stream of [narrow, wide]) stream?.push(opened);
   const old = batch(...[5, 6, 7].map((revision) => event(revision, { name: '/a' })));
   narrow?.push(old);
-  const fresh = batch(event(11, { name: '/a' }), event(12, { name: '/a' }));
+  const fresh = completeBatch(event(11, { name: '/a' }), event(12, { name: '/a' }));
   narrow?.push(fresh);
   wide?.push(fresh);
   expect(desktop.shown).toEqual([]);
@@ -97,8 +113,8 @@ test('an event during the cooldown is notified once, when the cooldown ends', ()
   let nowMs = 100_000;
   const rules = new NoticeRules(savedRules(memoryStorage(), 'c1'), () => nowMs, desktop);
   rules.add(rule(''));
-  rules.observe({ key: utf8('/a'), isDelete: false, revision: 1, sessionId: 1 });
-  rules.observe({ key: utf8('/b'), isDelete: true, revision: 1, sessionId: 1 });
+  rules.observe([{ key: utf8('/a'), isDelete: false, revision: 1, sessionId: 1 }]);
+  rules.observe([{ key: utf8('/b'), isDelete: true, revision: 1, sessionId: 1 }]);
   rules.tick();
   expect(desktop.shown).toHaveLength(1);
   for (let i = 0; i < 2; i++) {
@@ -124,6 +140,8 @@ test.each([
   [rule(''), true],
   [rule('/app/db/'), true],
   [rule('/other/'), false],
+  [rule('/app/a', { isKey: true }), true],
+  [rule('/ap', { isKey: true }), false],
   [rule('/app/', { type: 'put' }), false],
 ])('a watch on the deletes under /app/ feeds the rule %#', (one, isFed) => {
   const board = new Bench().board();
@@ -131,4 +149,93 @@ test.each([
   expect(board.feeds(one)).toBe(isFed);
   board.active?.stop();
   expect(board.feeds(one)).toBe(false);
+});
+
+/** Returns a board with one rule, whose clock is past the first cooldown. */
+function boardWith(one: NoticeRule) {
+  const bench = new Bench();
+  const desktop = new Desktop();
+  bench.nowMs = 100_000;
+  const board = bench.board(desktop);
+  board.rules.add(one);
+  return { bench, desktop, board };
+}
+
+test('a rule for one key ignores longer keys, and is saved beside the rule for that prefix', () => {
+  const { bench, desktop, board } = boardWith(rule('/flag', { isKey: true }));
+  board.start(target(''));
+  bench.send(opened, batch(event(11, { name: '/flag' }), event(12, { name: '/flag2' })));
+  expect(desktop.shown).toMatchObject([{ key: '/flag', count: 1 }]);
+  board.rules.add(rule('/flag'));
+  expect(board.rules.enabled).toEqual([rule('/flag', { isKey: true }), rule('/flag')]);
+});
+
+test('the changes that are replayed after a restart share one notification, without those that have had one', () => {
+  const before = boardWith(rule(''));
+  before.board.start(target(''));
+  before.bench.send(opened, completeBatch(event(11)));
+  const store = memoryStorage();
+  saveWatches(store, 'c1', before.board.saved());
+
+  const { bench, desktop, board } = boardWith(rule(''));
+  board.restore(loadWatches(store, 'c1', 8));
+  bench.send({ ...opened, revision: 13 }, events(11, 13));
+  expect(desktop.shown).toMatchObject([{ count: 2, firstRevision: 12, key: 'k13' }]);
+});
+
+test('a watch that an earlier version saved notifies only of new changes', () => {
+  const store = memoryStorage();
+  const saved = {
+    scope: 'prefix',
+    key: '',
+    rangeEnd: '',
+    startRevision: 9,
+    only: null,
+    dropped: 0,
+  };
+  store.setItem('raftdeck.watches.c1', JSON.stringify({ targets: [saved], active: 0 }));
+  const { bench, desktop, board } = boardWith(rule(''));
+  board.restore(loadWatches(store, 'c1', 8));
+  bench.send(opened, events(9, 11));
+  expect(desktop.shown).toMatchObject([{ count: 1, key: 'k11' }]);
+});
+
+test('a notification that waits for its cooldown is shown once after a reload', () => {
+  const before = boardWith(rule(''));
+  before.board.start(target(''));
+  before.bench.send(opened, batch(event(11)), batch(event(12, { name: 'k11', type: 'delete' })));
+  const store = memoryStorage();
+  saveNotices(store, 'c1', before.board.rules.waiting);
+  expect(takeNotices(store, 'c2')).toEqual([]);
+
+  const { desktop, board } = boardWith(rule(''));
+  board.rules.restore(takeNotices(store, 'c1'));
+  board.tick();
+  expect(desktop.shown).toMatchObject([{ count: 1, key: 'k11', isDelete: true }]);
+  expect(takeNotices(store, 'c1')).toEqual([]);
+});
+
+test('a paused watch with a full buffer notifies, and not again when its list catches up', () => {
+  const { bench, desktop, board } = boardWith(rule('/flag'));
+  const session = board.start(target(''));
+  bench.send(opened);
+  session?.pause();
+  const last = 10 + MAX_HELD_EVENTS;
+  const flag = completeBatch(event(last + 1, { name: '/flag' }));
+  bench.send(events(11, last), flag);
+  expect(desktop.shown).toHaveLength(1);
+  session?.resume();
+  bench.nowMs += COOLDOWN_MS;
+  bench.send({ ...opened, revision: last + 1 }, events(last, last), flag);
+  bench.draw();
+  expect([desktop.shown.length, session?.events.kept]).toEqual([1, MAX_HELD_EVENTS + 1]);
+});
+
+test('a replayed event notifies although a newer watch covers its key', () => {
+  const { bench, desktop, board } = boardWith(rule(''));
+  board.start(target(''));
+  board.start(target('k', { startRevision: 11 }), { dropped: 0, observedTo: 10 });
+  for (const stream of bench.opened) stream.push({ ...opened, revision: 20 });
+  bench.send(events(11, 11));
+  expect(desktop.shown).toMatchObject([{ key: 'k11' }]);
 });

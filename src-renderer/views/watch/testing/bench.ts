@@ -47,6 +47,11 @@ export function batch(...list: WatchEventView[]): WatchItem {
   return { kind: 'batch', count: list.length, bytes: packEvents(list) };
 }
 
+/** Returns a batch whose last revision has no further events. */
+export function completeBatch(...list: WatchEventView[]): WatchItem {
+  return { kind: 'batch', count: list.length, bytes: packEvents(list), isComplete: true };
+}
+
 /** Returns a batch with one event per revision. */
 export function events(from: number, to: number): WatchItem {
   const list: WatchEventView[] = [];
@@ -54,7 +59,7 @@ export function events(from: number, to: number): WatchItem {
   return batch(...list);
 }
 
-export const opened: WatchItem = { kind: 'opened', revision: 10, node: 'n1' };
+export const opened = { kind: 'opened', revision: 10, node: 'n1' } satisfies WatchItem;
 
 export class Bench {
   readonly fake = new FakeClient();

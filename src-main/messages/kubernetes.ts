@@ -221,12 +221,16 @@ export const kubernetesMessage = defineMessages('kubernetes', {
     zh: '在 Pod 需要之前，为重新创建的默认服务账号恢复其设置。报告“already exists”、“no objects passed”和“The request is invalid”没有影响',
   },
   stepCreate: {
-    en: 'Create the missing objects. Those that still exist keep their present content, so AlreadyExists and "no objects passed" are harmless. Run the steps a second time if the file has a definition and its objects, or if something was still terminating',
-    zh: '创建缺失的对象。仍然存在的对象会保持其当前内容，因此报告 AlreadyExists 和“no objects passed”都没有影响。如果文件同时包含定义及其对象，或有对象当时仍在终止中，请再运行一次这些步骤',
+    en: 'Create the missing objects. Those that still exist keep their present content, so AlreadyExists and "no objects passed" are harmless if the check below finds every object. Run the steps a second time if the file has a definition and its objects, or if something was still terminating',
+    zh: '创建缺失的对象。仍然存在的对象会保持其当前内容，因此只要下面的检查找到了所有对象，报告 AlreadyExists 和“no objects passed”就没有影响。如果文件同时包含定义及其对象，或有对象当时仍在终止中，请再运行一次这些步骤',
   },
   stepBind: {
     en: 'Free each volume that its deleted claim has released. For any other volume, "The request is invalid" is harmless. If a claim stays Pending, check its volume and repeat the command',
     zh: '解除已删除的申领对其已释放卷的占用。对于其他卷，报告“The request is invalid”没有影响。如果申领一直处于 Pending，请检查其卷并重新运行该命令',
+  },
+  stepCheck: {
+    en: 'Check that every object exists. An error names each one that was not recovered, and the output of the earlier steps shows why',
+    zh: '检查每个对象是否存在。每个未恢复的对象都会报告一条错误，原因见前面步骤的输出',
   },
   stepDeploy: {
     en: 'Deploy once without a change, because the first deployment after a recovery removes nothing. If Helm reports "no deployed releases", use helm rollback with the last revision instead',

@@ -18,6 +18,24 @@ export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
  */
 const ONLY_MISSING = `--template={{if not .metadata.uid}}{{index .metadata.annotations \`${LAST_APPLIED}\`}}{{end}}`;
 
+// A kuberc file can change the default of any flag, so the commands state the values that they depend on.
+
+export const CREATE_FLAGS: string[] = ['--dry-run=none', '--save-config=false', '--edit=false'];
+export const PATCH_FLAGS: string[] = ['--dry-run=none', '--local=false', '--type=json'];
+export const GET_FLAGS: string[] = [
+  '--all-namespaces=false',
+  '--ignore-not-found=false',
+  '--watch=false',
+];
+/** These cannot include `--output`, because any value of it makes kubectl ignore the template or hold back its result. */
+const DRY_APPLY_FLAGS = [
+  '--dry-run=client',
+  '--server-side=false',
+  '--force-conflicts=false',
+  '--prune=false',
+  '--allow-missing-template-keys=true',
+];
+
 export const RECOVERY_MANAGER = 'recovery';
 
 /**
@@ -26,12 +44,12 @@ export const RECOVERY_MANAGER = 'recovery';
  * `before-first-apply`. The API server drops an entry that has only `metadata.name`, or another API version.
  */
 export const DISOWN: string[] = [
-  ...['kubectl', 'patch', '-f', '-', '--type=json', '-p'],
+  ...['kubectl', 'patch', '-f', '-', ...PATCH_FLAGS, '-p'],
   `[{op: add, path: /metadata/managedFields, value: [{manager: ${RECOVERY_MANAGER}, operation: Update, fieldsType: FieldsV1, fieldsV1: {f:metadata: {f:labels: {f:${RECOVERY_MANAGER}: {}}}}}]}, {op: copy, from: /apiVersion, path: /metadata/managedFields/0/apiVersion}]`,
 ];
 
 interface Step {
-  id: RecoveryStep['id'] | 'stepAccount' | 'stepCreate' | 'stepDeploy';
+  id: RecoveryStep['id'] | 'stepAccount' | 'stepCreate' | 'stepCheck' | 'stepDeploy';
   pipelines: Pipeline[];
 }
 
@@ -46,10 +64,10 @@ export function describeNote({ id, count, objects }: ManifestNote, limit: number
 export function listSteps({ steps = [], accountPipelines }: ManifestReport, file: string): Step[] {
   // kubectl reads the value of -f as a line of CSV.
   const path = /[,"]/.test(file) ? `"${file.replaceAll('"', '""')}"` : file;
-  const create = (...flags: string[]): Pipeline => [
-    ['kubectl', 'apply', '--dry-run=client', '-f', path, ...flags, ONLY_MISSING],
+  const create = (selector: string): Pipeline => [
+    ['kubectl', 'apply', ...DRY_APPLY_FLAGS, `--selector=${selector}`, '-f', path, ONLY_MISSING],
     // This passes on only the objects that it has created.
-    ['kubectl', 'create', '-f', '-', '-o', 'yaml'],
+    ['kubectl', 'create', '-f', '-', ...CREATE_FLAGS, '-o', 'yaml'],
     DISOWN,
   ];
   const reported = (wanted: RecoveryStep['id']): Step[] =>
@@ -57,14 +75,17 @@ export function listSteps({ steps = [], accountPipelines }: ManifestReport, file
       .filter(({ id }) => id === wanted)
       .map(({ id, commands }) => ({ id, pipelines: commands.map((words) => [words]) }));
   // A Pod gets the settings of its account only when it is created, so the accounts must be ready before the workloads.
-  const namespaces = create('--selector=kubernetes.io/metadata.name');
+  const namespaces = create('kubernetes.io/metadata.name');
+  // A table shows no Secret's values, and lists the existing objects beside the errors for the missing ones.
+  const check = ['kubectl', 'get', '-f', path, ...GET_FLAGS, '--selector=', '-o', 'wide'];
   return [
     ...reported('stepWait'),
     ...(accountPipelines
       ? [{ id: 'stepAccount' as const, pipelines: [namespaces, ...accountPipelines] }]
       : []),
-    { id: 'stepCreate', pipelines: [create()] },
+    { id: 'stepCreate', pipelines: [create('')] },
     ...reported('stepBind'),
+    { id: 'stepCheck', pipelines: [[check]] },
     { id: 'stepDeploy', pipelines: [] },
   ];
 }

@@ -36,7 +36,7 @@ describe.skipIf(!hasEtcd)('an export', () => {
     [
       'cmd',
       'c & d.yaml',
-      /-f "[^"]+c & d\.yaml" "--template=[^"]+" \| kubectl create -f - -o yaml \| kubectl patch -f - --type=json -p "[^"]+"\n/,
+      /-f "[^"]+c & d\.yaml" "--template=[^"]+" \| kubectl create -f - [\w =-]+ \| kubectl patch -f - [\w =-]+ -p "[^"]+"\n/,
     ],
   ])('prints commands that %s can run for the file %s', async (shell, file, expected) => {
     const detection = vi.spyOn(environment, 'userShell').mockReturnValue(shell);
@@ -46,7 +46,9 @@ describe.skipIf(!hasEtcd)('an export', () => {
     await putCore('/registry/persistentvolumes/disk', 'PersistentVolume', {});
     const { stderr } = await keys('manifests', claim, '-o', join(dir, file));
     expect(stderr).toMatch(expected);
-    expect(stderr).toMatch(/kubectl create.*kubectl patch pv.*Deploy once.*kubectl replace -f/s);
+    expect(stderr).toMatch(
+      /kubectl create.*kubectl patch pv.*kubectl get -f.*Deploy once.*kubectl replace -f/s,
+    );
   });
 
   it("leaves out kubectl's copy of an applied object, and needs no further step", async () => {

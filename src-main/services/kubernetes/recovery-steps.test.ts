@@ -46,7 +46,7 @@ it.each(['bash', 'gitbash', 'zsh', 'fish', 'powershell', 'cmd'] as const)(
     const lines = listSteps({ ...report, ...steps.report() }, 'my files/shop.yaml')
       .flatMap(({ pipelines }) => pipelines)
       .map((pipeline) => pipelineFor(shell, pipeline));
-    expect(lines).toEqual(Array(8).fill(expect.stringContaining('kubectl ')));
+    expect(lines).toEqual(Array(9).fill(expect.stringContaining('kubectl ')));
   },
 );
 

@@ -4,7 +4,7 @@
  * rejection affects no other.
  */
 import { hasHidden } from '#common/escapes.ts';
-import { DISOWN } from '#common/kubernetes/manifest-notes.ts';
+import { CREATE_FLAGS, DISOWN, GET_FLAGS, PATCH_FLAGS } from '#common/kubernetes/manifest-notes.ts';
 import type { ManifestReport, Pipeline, RecoveryStep } from '#contract/kubernetes/manifests.ts';
 import { isObject, type Json, type JsonObject } from '../kubernetes-codec/json.ts';
 import { objectAt } from './clean-object.ts';
@@ -45,7 +45,7 @@ export class RecoverySteps {
     this.#add(
       'stepBind',
       [volume, claim.namespace, claim.name],
-      ['patch', `pv/${volume}`, '--type=json', '-p', toFlow(operations)],
+      ['patch', `pv/${volume}`, ...PATCH_FLAGS, '-p', toFlow(operations)],
     );
   }
 
@@ -75,14 +75,14 @@ export class RecoverySteps {
     this.#accountPipelines.push(
       // The controller may not have created the account yet. The dry run rejects an existing one without charging a quota.
       [
-        ['kubectl', 'create', ...target, '--dry-run=server', '-o', 'yaml'],
-        ['kubectl', 'create', '-f', '-'],
+        ['kubectl', 'create', ...target, '--dry-run=server', '--save-config=false', '-o', 'yaml'],
+        ['kubectl', 'create', '-f', '-', ...CREATE_FLAGS],
       ],
       ...settings.map(([path, value]) => {
         const patch = toFlow([requires(path, null), { op: 'add', path, value }]);
         return [
-          ['kubectl', 'get', ...target, '-o', ifRecreated],
-          ['kubectl', 'patch', '-f', '-', '--type=json', '-p', patch, '-o', 'yaml'],
+          ['kubectl', 'get', ...target, ...GET_FLAGS, '-o', ifRecreated],
+          ['kubectl', 'patch', '-f', '-', ...PATCH_FLAGS, '-p', patch, '-o', 'yaml'],
           DISOWN,
         ];
       }),

@@ -1,6 +1,6 @@
 /** Deletes a namespace in a real control plane, recovers it through kubectl, and compares the entire cluster. */
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
@@ -18,8 +18,23 @@ const SETTLED = { timeout: 90_000, interval: 500 };
 
 const SCHEMA = '/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties';
 
+/** Each of these defaults would break a command that relied on kubectl's own. */
+const KUBERC = {
+  apiVersion: 'kubectl.config.k8s.io/v1beta1',
+  kind: 'Preference',
+  defaults: Object.entries({
+    apply: { 'server-side': 'true', 'force-conflicts': 'true', prune: 'true' },
+    create: { 'dry-run': 'client', 'save-config': 'true' },
+    patch: { 'dry-run': 'server' },
+    get: { 'all-namespaces': 'true', 'ignore-not-found': 'true', output: 'yaml' },
+  }).map(([command, flags]) => ({
+    command,
+    options: Object.entries(flags).map(([name, value]) => ({ name, default: value })),
+  })),
+};
+
 it.skipIf(!hasKubernetes || !has('bash', 'etcd', 'etcdctl', 'kubectl', 'kube-controller-manager'))(
-  'recovers a deleted namespace from a snapshot and from history',
+  'recovers a deleted namespace from a snapshot and from history, whatever a kuberc prefers',
   { ...inFull, timeout: 240_000 },
   async () => {
     const etcd = await startMember('etcd');
@@ -47,7 +62,11 @@ it.skipIf(!hasKubernetes || !has('bash', 'etcd', 'etcdctl', 'kubectl', 'kube-con
     };
     const manifests = (...args: string[]) =>
       runInProcess(['keys', 'manifests', '--secrets', ...args, '--data-dir', join(dir, 'data')]);
-    const paste = (printed: string) => runScript(kubernetes, 'bash', commandsIn(printed));
+    // This folder is the home of the scripts only, so the test's own kubectl keeps its defaults.
+    mkdirSync(join(dir, '.kube'), { recursive: true });
+    writeFileSync(join(dir, '.kube', 'kuberc'), JSON.stringify(KUBERC));
+    const run = (script: string) => runScript(kubernetes, 'bash', script);
+    const paste = (printed: string) => run(commandsIn(printed));
     const live = ['--endpoints', etcd.clientUrl];
 
     await kubectl('apply', '-f', join(import.meta.dirname, 'testing', 'shop.yaml'));
@@ -126,7 +145,19 @@ it.skipIf(!hasKubernetes || !has('bash', 'etcd', 'etcdctl', 'kubectl', 'kube-con
     expect(stderr).toMatch(/allocated node ports: Service shop\/web \(\d+\)\./);
     expect(stderr).toContain('available: Service shop/legacy (10.0.0.9, 30008).');
 
-    await paste(saved.stderr);
+    // The preferences are in effect, and the last command notices that nothing has been recovered yet.
+    expect((await run(`kubectl apply --dry-run=client -f '${file}'`)).stderr).toContain(
+      '--server-side',
+    );
+    const check = commandsIn(saved.stderr).split('\n').at(-1) ?? '';
+    expect(await run(check)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('"shop" not found'),
+    });
+    const pasted = await paste(saved.stderr);
+    expect(pasted.code, pasted.stderr).toBe(0);
+    expect(pasted.stdout).toMatch(/^secret\/db +Opaque/m);
+    expect(await kubectl('get', 'secret/db', '-o', 'yaml')).not.toContain('last-applied');
     await hasPods('db:1 shell:1 web:1 web:1 web:1 web:2 web:2');
     await expect.poll(content, SETTLED).toEqual(contentOf(before, 'shop'));
 

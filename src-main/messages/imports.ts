@@ -31,6 +31,10 @@ export const importsMessage = defineMessages('imports', {
     en: 'the file unpacks to more than {mib} MiB and {ratio} times its size; unpack it first',
     zh: '文件解压后超过 {mib} MiB 且为原大小的 {ratio} 倍以上，请先解压',
   },
+  tooManyPackedLines: {
+    en: 'the file unpacks to more than {ratio} lines for each of its bytes; unpack it and remove the empty lines',
+    zh: '文件的每个字节解压后超过 {ratio} 行，请先解压并删除空行',
+  },
   outOfMemory: {
     en: 'the file has too many keys to check at once; split it',
     zh: '文件中的键太多，无法一次检查，请拆分文件',

@@ -1,4 +1,5 @@
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { displayText } from './bytes.ts';
 import type { I18n } from './i18n/i18n.svelte.ts';
 
 /**
@@ -9,5 +10,6 @@ export function clusterLabel(
   { name, skipsTlsVerification }: Pick<ClusterSummary, 'name' | 'skipsTlsVerification'>,
   i18n: Pick<I18n, 't'>,
 ): string {
-  return skipsTlsVerification ? i18n.t('cluster.unverifiedName', { name }) : name;
+  const shown = displayText(name);
+  return skipsTlsVerification ? i18n.t('cluster.unverifiedName', { name: shown }) : shown;
 }

@@ -28,6 +28,11 @@ process.on('exit', check);
 
 const gigabyteLine = () =>
   Buffer.concat([gzipSync('A='), ...Array(256).fill(gzipSync('x'.repeat(4 * MIB)))]);
+const exportWith = (filler: string) =>
+  Buffer.concat([
+    gzipSync('{"key":"a","value":"1"}\n'),
+    ...Array(256).fill(gzipSync(filler.repeat(4 * MIB))),
+  ]);
 const doublingAliases = () =>
   Array.from({ length: 40 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]\n`).join('');
 
@@ -46,6 +51,9 @@ describe('keys import rejects', inFull, () => {
     ['an open quote in .env', () => `A="\n${'x\n'.repeat(MIB)}`, 'not closed within'],
     ['a large YAML document', () => `a:\n${'- element\n'.repeat(2 * MIB)}`, 'limited to 16 MiB'],
     ['deep JSON', () => '{"a":'.repeat(100_000), '100 levels'],
+    ['deep JSON lists', () => `${'['.repeat(7e6)}1${']'.repeat(7e6)}`, '100 levels'],
+    ['a compressed export with empty lines', () => exportWith('\n'), 'lines for each'],
+    ['a compressed export with a line of 1 GiB', () => exportWith('x'), 'unpacks to more'],
     ['doubling aliases', () => `a0: &a0 x\n${doublingAliases()}`, 'aliases expand'],
   ])('%s', async (_, content, message) => {
     const dir = await tempDir();

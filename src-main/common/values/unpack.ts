@@ -4,6 +4,9 @@ import type { StoredValue } from '#contract/values/decoded.ts';
 import { MAX_UNPACKED_BYTES, type Packing, packingOf } from './packing.ts';
 import { isSensitive } from './sensitive.ts';
 
+/** Chromium expands a whole chunk of input before it returns any output, and a chunk can grow a thousandfold. */
+const SLICE_BYTES = 4_096;
+
 export type Unpacked =
   | { ok: true; bytes: Uint8Array }
   | { ok: false; reason: 'tooLarge' }
@@ -15,9 +18,8 @@ export async function unpack(
   packing: Packing,
   maxBytes = MAX_UNPACKED_BYTES,
 ): Promise<Unpacked> {
-  const source = new Blob([value as Uint8Array<ArrayBuffer>]).stream();
   const format = packing === 'gzip' ? 'gzip' : 'deflate';
-  const reader = source.pipeThrough(new DecompressionStream(format)).getReader();
+  const reader = slicesOf(value).pipeThrough(new DecompressionStream(format)).getReader();
   const chunks: Uint8Array[] = [];
   let length = 0;
   try {
@@ -41,6 +43,17 @@ export async function unpack(
     at += chunk.length;
   }
   return { ok: true, bytes };
+}
+
+function slicesOf(value: Uint8Array): ReadableStream<Uint8Array<ArrayBuffer>> {
+  let at = 0;
+  return new ReadableStream({
+    pull(controller) {
+      if (at >= value.length) controller.close();
+      else controller.enqueue(value.subarray(at, at + SLICE_BYTES) as Uint8Array<ArrayBuffer>);
+      at += SLICE_BYTES;
+    },
+  });
 }
 
 /** Returns the content of a compressed value. Any other value stays as it is, and so does a compressed Secret. */

@@ -1,4 +1,6 @@
 import { fillTemplate, type ParamNames, type Template } from '#base/message.ts';
+import { replaceHidden } from '#common/escapes.ts';
+import { displayText } from '../bytes.ts';
 import { formatInteger } from '../format.ts';
 
 export type Message = Template;
@@ -26,8 +28,16 @@ export function fill(message: Message, params: Params = {}): string {
   return fillTemplate(message, (name) => {
     const value = params[name];
     if (value === undefined) return `{${name}}`;
-    return typeof value === 'number' ? formatNumber(value) : value;
+    return typeof value === 'number' ? formatNumber(value) : withoutHidden(value);
   });
+}
+
+/**
+ * Escapes invisible characters, with which a name could reorder its sentence or imitate another name. Line breaks and
+ * special spaces stay, because nested messages and formatted times have them. Escaped text passes unchanged.
+ */
+function withoutHidden(text: string): string {
+  return replaceHidden(text, (char) => (/[\n\t\p{Zs}]/u.test(char) ? char : displayText(char)));
 }
 
 function formatNumber(value: number): string {

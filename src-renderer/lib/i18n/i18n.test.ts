@@ -97,3 +97,10 @@ it('separates Chinese from a Latin value with a space, but not from a Chinese on
   expect(labels).toEqual(['前往 Raft', '前往租约']);
   expect(fill('{a}失败：{b}', { a: 'put', b: 'x' })).toBe('put 失败：x');
 });
+
+it('escapes the invisible characters of a parameter once, and keeps its spaces and line breaks', () => {
+  const text = fill('Deleted in {cluster} at 5.', { cluster: 'pr\u200bod\u202e' });
+  expect(text).toBe('Deleted in pr\\xe2\\x80\\x8bod\\xe2\\x80\\xae at 5.');
+  expect(fill('{text}', { text })).toBe(text);
+  expect(fill('{time}', { time: '9:00\u202fPM\nC:\\data' })).toBe('9:00\u202fPM\nC:\\data');
+});

@@ -2,6 +2,7 @@
 
 import { CodedError } from '#base/errors.ts';
 import { selectedBy } from '#common/clusters/names.ts';
+import { shownName } from '#common/escapes.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
@@ -33,7 +34,9 @@ export function findCluster(clusters: readonly ClusterSummary[], wanted: string)
   const named = clusters.filter((cluster) => cluster.name === wanted);
   const found = clusters.find((cluster) => cluster.id === wanted) ?? named[0];
   if (found === undefined) {
-    const remote = clusters.filter(({ kind }) => kind === 'remote').map(({ name }) => name);
+    const remote = clusters
+      .filter(({ kind }) => kind === 'remote')
+      .map(({ name }) => shownName(name));
     const others = remote.length === 0 ? '' : `; the remote clusters are ${remote.join(', ')}`;
     const hint = `raftdeck clusters lists the local clusters${others}`;
     throw new CodedError<ContractErrorCode>('NotFound', `there is no cluster ${wanted}`, { hint });

@@ -43,7 +43,7 @@ function* piecesOf(
   const isList = opening === '[';
   if (!(isList || opening === '{') || !enters(path, isList)) {
     const { line } = source;
-    yield { path, line, text: source.value() };
+    yield { path, line, text: source.value(path.length) };
     return;
   }
   const closing = isList ? ']' : '}';
@@ -55,7 +55,7 @@ function* piecesOf(
     let name = String(i);
     if (!isList) {
       if (source.peek() !== '"') source.take('"');
-      name = parseJson(source.value(), source.line) as string;
+      name = parseJson(source.value(path.length), source.line) as string;
       source.take(':');
     }
     yield* piecesOf(source, [...path, name], enters);
@@ -66,6 +66,8 @@ function* piecesOf(
 
 /** Accepts comments and trailing commas. Throws ParseError. */
 export function parseJson(text: string, line: number): unknown {
+  // JSON.parse builds any nesting, at a hundred bytes for each bracket.
+  if (text.length > MAX_DEPTH) endOfValue(text.trimStart(), 0, { line, depth: 0 });
   try {
     return JSON.parse(text);
   } catch (error) {
@@ -130,11 +132,11 @@ class JsonSource {
     this.#at++;
   }
 
-  /** Consumes the next value and returns its text. */
-  value(): string {
+  /** Consumes the next value, which lies within `depth` objects and arrays, and returns its text. */
+  value(depth: number): string {
     this.peek();
     for (;;) {
-      const end = endOfValue(this.#text, this.#at);
+      const end = endOfValue(this.#text, this.#at, { line: this.line, depth });
       if (end !== -1 && (end < this.#text.length || this.#isWhole)) return this.#cut(end);
       const pending = this.#text.length - this.#at;
       if (pending > MAX_PIECE_CHARS) throw pieceTooLarge(this.line);
@@ -174,8 +176,8 @@ class JsonSource {
   }
 }
 
-/** Returns the index after a value, or -1 if the value continues past the end of the text. */
-function endOfValue(text: string, from: number): number {
+/** Returns the index after a value, or -1 if the value continues past the end of the text. Throws if it is too deep. */
+function endOfValue(text: string, from: number, start: { line: number; depth: number }): number {
   const first = text[from];
   if (first === '"') return endOfString(text, from);
   if (first !== '{' && first !== '[') {
@@ -185,13 +187,14 @@ function endOfValue(text: string, from: number): number {
   }
   const marks = /["[\]{}]|\/[/*]/g;
   marks.lastIndex = from;
-  for (let depth = 0, mark = marks.exec(text); mark !== null; mark = marks.exec(text)) {
+  for (let { depth } = start, mark = marks.exec(text); mark !== null; mark = marks.exec(text)) {
     if (mark[0] === '"' || mark[0].length > 1) {
       const end = (mark[0] === '"' ? endOfString : endOfComment)(text, mark.index);
       if (end === -1) return -1;
       marks.lastIndex = end;
-    } else if (mark[0] === '{' || mark[0] === '[') depth++;
-    else if (--depth === 0) return mark.index + 1;
+    } else if (mark[0] === '{' || mark[0] === '[') {
+      if (++depth > MAX_DEPTH) throw tooDeep(start.line);
+    } else if (--depth === start.depth) return mark.index + 1;
   }
   return -1;
 }

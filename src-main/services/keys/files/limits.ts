@@ -14,6 +14,8 @@ export const MAX_ALIASED_CHARS = 64 * MIB;
 /** A compressed file may unpack to this size, or to MAX_PACKING_RATIO times the part read so far if that is more. */
 export const MAX_UNPACKED_MIB = 64;
 export const MAX_PACKING_RATIO = 200;
+/** The same for lines, also in an export. Empty lines compress best, and cost the most per byte to parse. */
+export const MAX_UNPACKED_LINES = 2_000_000;
 /** Replaces MAX_UNPACKED_MIB for Raftdeck's own exports. It is the largest database that etcd recommends. */
 export const MAX_EXPORT_MIB = 8_192;
 /** etcd's default --max-request-bytes. A cluster does not report its own, so larger entries only cause a warning. */

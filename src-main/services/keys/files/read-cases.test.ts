@@ -220,12 +220,24 @@ describe('import limits', () => {
     ['a long line in .env', () => longLine('A='), /limit of 16 MiB/],
     ['a long JSON value', () => longLine('{"a":"'), /limit of 16 MiB/],
     ['deep JSON', () => '{"a":'.repeat(100_000), /100 levels/],
+    ['deep JSON lists', () => `${'['.repeat(101)}1${']'.repeat(101)}`, /100 levels/],
+    ['a deep JSON line', () => `{"key":"a","value":"1"}\n${'['.repeat(101)}`, /100 levels/],
+    [
+      'empty lines in a compressed export',
+      () => gzipSync(`{"key":"a","value":"1"}${'\n'.repeat(3_000_000)}`),
+      /lines for each of its bytes/,
+    ],
+    [
+      'an endless line in a compressed export',
+      () => Buffer.concat([gzipSync('{"key":"'), ...Array(65).fill(gzipSync('x'.repeat(2 ** 20)))]),
+      /unpacks to more than 64 MiB/,
+    ],
     ['deep YAML', () => `a: ${'['.repeat(100_000)}`, /100 levels/],
     ['a recursive alias', () => 'a: &a\n  b: *a\n', /refers to itself/],
     [
       'a gzip bomb',
-      () => Buffer.concat(Array(65).fill(gzipSync('A=1\n'.repeat(2 ** 18)))),
-      /unpacks to more/,
+      () => Buffer.concat(Array(65).fill(gzipSync(`A=${'1'.repeat(61)}\n`.repeat(2 ** 14)))),
+      /unpacks to more than 64 MiB/,
     ],
   ])('reject %s', (_, content, message) => {
     expect(read(content()).faults).toEqual([

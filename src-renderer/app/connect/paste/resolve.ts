@@ -18,6 +18,8 @@ export interface Pasted extends Omit<Settings, 'addresses' | 'skipVerify'> {
   isAmbiguous?: true;
   /** The text is YAML or JSON with a syntax error, so settings may be missing. */
   isDamaged?: true;
+  /** The text was not read. */
+  isTooLarge?: true;
 }
 
 const KINDS = ['client', 'curl', 'server'] as const;

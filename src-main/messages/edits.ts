@@ -10,6 +10,10 @@ export const editsMessage = defineMessages('edits', {
     en: 'the key was deleted later, and stays deleted',
     zh: '该键之后已被删除，将保持删除状态',
   },
+  expiredLater: {
+    en: 'the key no longer exists, and its lease has ended',
+    zh: '该键已不存在，其租约已结束',
+  },
   keyOrLeaseChanged: {
     en: 'the key or its lease has changed since',
     zh: '该键或其租约之后已发生变化',
@@ -18,9 +22,13 @@ export const editsMessage = defineMessages('edits', {
     en: 'no key was changed because of {key}: {cause}',
     zh: '由于 {key}，未更改任何键：{cause}',
   },
+  undoLaterChange: {
+    en: 'If the later change is yours, undo it first. Otherwise, restore a version from the history of the key.',
+    zh: '如果之后的更改是你做的，请先撤销它；否则请从该键的历史中恢复某个版本。',
+  },
   seeHistory: {
-    en: 'Undo the later change first, or restore a version from the history of the key.',
-    zh: '请先撤销之后的更改，或从该键的历史中恢复某个版本。',
+    en: 'To get the key back, restore a version from its history.',
+    zh: '如需找回该键，请从其历史中恢复某个版本。',
   },
   revertOwnEdit: {
     en: 'To keep the later change and revert only your edit, choose “Revert my edit…” in the app’s History.',

@@ -75,7 +75,8 @@ export function undoAction(
       const reverse = action(last.id, !isRedo);
       if (skipped > 0) fail(w('partial', { changed, total: changed + skipped }), reverse);
       else {
-        const text = w(done, { cluster: name, revision });
+        const result = w(done, { cluster: name, revision });
+        const text = last.deleted ? w('keysDeleted', { done: result, n: last.deleted }) : result;
         app.toasts.done(last.mayRestoreDeleted ? w('unchecked', { done: text }) : text, reverse);
       }
       onundone();

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { KeyOperation } from '#contract/keys/operations.ts';
+import { type KeyOperation, MAX_OPERATIONS_KEPT } from '#contract/keys/operations.ts';
 import { deleteKeys, leaseKeys, renameKeys } from '#hosts/cli/keys/bulk/bulk-commands.ts';
 import {
   forgetOperation,
@@ -46,13 +46,13 @@ export class Chain {
   async run(): Promise<void> {
     const world = this.#world;
     try {
-      for (const name of world.names) {
-        world.put(`a/${name}`);
-        if (world.random.below(2) === 0) world.put(`b/${name}`);
-      }
+      this.#fill();
       // Only such a deletion gives a revert more keys than it reads at a time.
       if (!world.isPlain && world.names.length > MAX_BULK_OPS) await this.#revertDeletion('a/');
-      // A long chain outgrows the number of operations that are kept.
+      for (let i = 0; world.isCrowded && i < 2 * MAX_OPERATIONS_KEPT; i++) {
+        world.beginStep();
+        await this.#start();
+      }
       for (let steps = world.random.below(10) === 0 ? 30 : 8; steps > 0; steps--) {
         // After a kill, the app depends on the history.
         if (!world.isPlain) world.age(world.hasUnsettled ? 2 : 12);
@@ -64,6 +64,76 @@ export class Chain {
     } finally {
       world.terminal.dispose();
     }
+  }
+
+  /**
+   * Takes as many steps as can be undone, and undoes them, newest first. In every third chain, another client writes the
+   * current value of a key again in between, and the key must end with that value.
+   */
+  async runAndStepBack(): Promise<void> {
+    const world = this.#world;
+    const { model } = world;
+    world.hasFaults = false;
+    try {
+      this.#fill();
+      world.beginStep();
+      const keys = FOLDERS.flatMap((folder) => world.names.map((name) => folder + name));
+      const rows = () => new Map(keys.map((key) => [key, model.row(key)]));
+      const start = rows();
+      const steps = 1 + world.random.below(MAX_OPERATIONS_KEPT);
+      const rewrittenAt = world.random.below(3 * steps);
+      let kept: [key: string, row: Row] | undefined;
+      for (let step = 0; step < steps; step++) {
+        await this.#ownStep();
+        const key = world.cluster.log
+          .at(-1)
+          ?.rows.keys()
+          .find((one) => model.row(one));
+        if (step === rewrittenAt && key !== undefined) {
+          kept = [key, model.row(key)];
+          world.cluster.write(...kept);
+        }
+        world.beginStep();
+      }
+      for (const operation of model.operations.toReversed()) {
+        await this.#undo(operation);
+        world.beginStep();
+      }
+      if (kept === undefined) assert.deepEqual(rows(), start, 'it has not returned to the start');
+      else assert.deepEqual(model.row(kept[0]), kept[1], "another client's write is lost");
+    } finally {
+      world.terminal.dispose();
+    }
+  }
+
+  #fill(): void {
+    const world = this.#world;
+    for (const name of world.names) {
+      world.put(`a/${name}`);
+      if (world.random.below(2) === 0) world.put(`b/${name}`);
+    }
+  }
+
+  #ownStep(): Promise<void> {
+    const roll = this.#world.random.below(8);
+    if (roll < 2) return this.#save();
+    if (roll < 4) return this.#changeOneKey();
+    if (roll < 6) return this.#start();
+    return roll < 7 ? this.#attach() : this.#revert();
+  }
+
+  /** Renames or duplicates a key. No name is the prefix of another. */
+  async #changeOneKey(): Promise<void> {
+    const world = this.#world;
+    const keys = FOLDERS.flatMap((folder) => world.names.slice(0, 2).map((name) => folder + name));
+    const existing = keys.filter((key) => world.model.row(key));
+    if (existing.length === 0) return this.#save();
+    const [kind, from] = [world.pick(['move', 'copy'] as const), world.pick(existing)];
+    const to = world.pick(keys.filter((key) => key !== from));
+    world.transcript.push(`$ ${kind} ${from} ${to} --overwrite`);
+    await this.#begin({ kind, from, to, overwrite: true }, (output) =>
+      renameKeys(kind, [from], { to, overwrite: true, yes: true }, output),
+    );
   }
 
   async #step(): Promise<void> {
@@ -192,7 +262,8 @@ export class Chain {
       rows.set(key, isDeleted ? null : { value: world.value(), lease });
     }
     const maySplit = world.random.below(4) > 0;
-    const fault = world.pick([null, null, null, 'refusal', 'conflict'] as const);
+    const faults = [null, null, null, 'refusal', 'conflict'] as const;
+    const fault = world.hasFaults ? world.pick(faults) : null;
     let remaining = world.random.below(2);
     world.cluster.onWrite = async (apply) => {
       if (fault === null || remaining-- !== 0) return apply();
@@ -224,8 +295,8 @@ export class Chain {
     if (isOffered && world.random.below(4) === 0) {
       const { out } = await world.run((output) => undoOperation(id, { dryRun: true }, output));
       const due = world.model.due(planned).length;
-      // After a compaction, it also restores the keys whose deletion it cannot find.
-      const most = world.cluster.compactedAt > 0 ? world.model.allowed(planned).length : due;
+      // It may also restore keys whose deletion is compacted, or whose later steps are no longer listed.
+      const most = world.model.allowed(planned).length;
       assert(due <= sumOf(out) && sumOf(out) <= most, 'the dry run is wrong');
       reach('step: dry run');
     }

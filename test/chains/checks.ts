@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { reach } from './branches.ts';
-import type { Model, Operation } from './model.ts';
+import type { Model, Operation, Unit } from './model.ts';
 import type { Result } from './terminal.ts';
 
 /** The first words of the column STATE, for each state that History shows. */
@@ -93,10 +93,10 @@ export function checkRow(
   if (parent === null || parent.isListed) {
     assert.equal(canResume, !isFinished && reverted === 0, `Resume is wrong: ${row}`);
   }
-  // A finished undo of a save is not offered again for a key that it skipped, even if that key has returned since.
-  const last = operation.undos.at(-1);
-  const isUsedUp = operation.isEdit && last?.isFinished && last.written.size === 0;
-  if (!isUsedUp && model.due(operation.planUndo()).length > 0) {
+  // A finished undo is not offered again for a key that it skipped, even if that key has returned since.
+  const isUsedUp = (unit: Unit): boolean =>
+    operation.undos.some((undo) => undo.isFinished && !undo.written.has(unit));
+  if (!model.due(operation.planUndo()).every(isUsedUp)) {
     assert(progress.canUndo, `no Undo: ${row}`);
   }
   if (inEffect.length === 0) assert(!progress.canUndo, `there is nothing to undo: ${row}`);

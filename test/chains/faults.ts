@@ -27,7 +27,7 @@ export async function runWithFault(
 ): Promise<{ result: Result; isStruck: boolean; isKilled: boolean }> {
   const faults = world.hasUnsettled ? FAULTS.slice(0, FAULTS.indexOf('kill')) : FAULTS;
   const choices = [...faults, 'cancel' as const, ...(world.isPlain ? [] : WIDE_FAULTS)];
-  const fault = world.random.below(5) < 2 ? null : world.pick(choices);
+  const fault = !world.hasFaults || world.random.below(5) < 2 ? null : world.pick(choices);
   const state = { isStruck: false, isKilled: false };
   let remaining = world.random.below(1 + world.random.below(6));
   let cancelled: Promise<Result> | undefined;

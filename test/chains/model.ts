@@ -36,13 +36,15 @@ export class Operation {
   id = '';
   /** The step of the chain in which it started. */
   firstStep: number | undefined;
+  /** The cluster's revision before that step. */
+  startRevision = Number.POSITIVE_INFINITY;
   readonly change: Change;
   readonly units: Unit[];
   readonly parent: Operation | null;
   readonly undos: Operation[] = [];
   /** True for the original and for a redo. */
   readonly applies: boolean;
-  readonly written = new Map<Unit, { before: Row[]; after: Row[] }>();
+  readonly written = new Map<Unit, { before: Row[]; after: Row[]; revision: number }>();
   /** Keys that the preview excluded because their destination exists. */
   occupied = 0;
   isFinished = false;
@@ -100,8 +102,8 @@ export class Model {
   /** The step in which each lease has ended. */
   readonly #endedLeases = new Map<bigint, number>();
   #step = 0;
-  /** The undo or redo that wrote each revision. */
-  readonly #undos = new Map<number, Operation>();
+  /** The operation that wrote each revision. */
+  readonly #writers = new Map<number, Operation>();
   #revision = 0;
   #stepStart = 0;
   #compactedAt = 0;
@@ -136,6 +138,7 @@ export class Model {
   add(operation: Operation, id: string): void {
     operation.id = id;
     operation.firstStep = this.#step;
+    operation.startRevision = this.#stepStart;
     operation.parent?.undos.push(operation);
     this.operations.push(operation);
   }
@@ -145,7 +148,7 @@ export class Model {
     if (commit.isByApp) {
       assert(running, 'keys were written although no operation ran');
       this.#attribute(commit, running);
-      if (running.parent !== null) this.#undos.set(commit.revision, running);
+      this.#writers.set(commit.revision, running);
     }
     if (commit.endedLease) this.#endedLeases.set(commit.endedLease, this.#step);
     this.#revision = commit.revision;
@@ -164,10 +167,15 @@ export class Model {
   /** Returns the units that the operation must still write, because nothing stands in their way. */
   due(operation: Operation): Unit[] {
     const { parent } = operation;
-    const isKnown = (key: string, unit: Unit): boolean => {
-      const undo = parent && this.#returnedBy(parent, key, unit);
-      return Boolean(undo?.isEdit && undo.isListed && !undo.wasKilled);
-    };
+    // The app knows of the user's later steps from their journals, and an undo that was under way may have skipped the key.
+    const isKnown = (key: string, unit: Unit): boolean =>
+      parent !== null &&
+      this.#isAsWritten(key, unit) &&
+      this.commitsOf(key).every(({ revision }) => {
+        const writer = this.#writers.get(revision);
+        const isRecorded = writer?.isListed && !writer.wasKilled;
+        return revision <= unit.revision || (isRecorded && revision <= operation.startRevision);
+      });
     // The undo of a save drops a lease that has ended before it starts, and skips the key if the lease ends later.
     const losesLease = (unit: Unit): boolean => {
       const endedIn = this.#endedLeases.get(parent?.written.get(unit)?.before[0]?.lease ?? 0n);
@@ -201,7 +209,7 @@ export class Model {
   /** Returns whether a key was deleted after a revision, other than by an undo that the app still lists. */
   isDeletedAgain(key: string, after: number): boolean {
     return this.commitsOf(key).some(({ revision, rows }) => {
-      const undo = this.#undos.get(revision);
+      const undo = this.#writers.get(revision);
       const isUndone = undo !== undefined && !undo.applies && undo.isListed;
       return revision > after && rows.get(key) === null && !isUndone;
     });
@@ -236,9 +244,9 @@ export class Model {
       const after = unit.keys.map((key) => rows.get(key) as Row);
       assert.deepEqual(after, this.#allowedRows(running, unit), `a wrong write: ${unit.keys}`);
       running.hasRevived ||= unit.keys.some((key) =>
-        this.#isDeletedSince(key, unit.revision, running, unit),
+        this.#isDeletedSince(key, unit.revision, running),
       );
-      running.written.set(unit, { before: unit.keys.map((key) => this.row(key)), after });
+      running.written.set(unit, { before: unit.keys.map((key) => this.row(key)), after, revision });
       Object.assign(unit, { revision, isApplied: running.applies });
     }
   }
@@ -278,10 +286,9 @@ export class Model {
     for (const [i, key] of unit.keys.entries()) {
       const [before = null, exists] = [write.before[i], this.row(key) !== null];
       if (exists !== (write.after[i] !== null)) return null;
-      const isReturned = this.#returnedBy(parent as Operation, key, unit) !== undefined;
-      if (exists && !isReturned && !this.#isUntouched(key, unit)) return null;
+      if (exists && !this.#isAsWritten(key, unit)) return null;
       const readableAfter = Math.max(unit.revision, this.#compactedAt);
-      if (this.#isDeletedSince(key, readableAfter, operation, unit)) return null;
+      if (this.#isDeletedSince(key, readableAfter, operation)) return null;
       const hasExpired = before !== null && this.#endedLeases.has(before.lease);
       if (hasExpired && !isEdit && (!exists || change.kind === 'lease')) return null;
       rows.push(hasExpired ? (isEdit ? { ...before, lease: 0n } : null) : before);
@@ -289,27 +296,38 @@ export class Model {
     return rows;
   }
 
-  /** Saves of a key can be undone one after the other. Returns the undo that has brought back what `save` wrote. */
-  #returnedBy(save: Operation, key: string, unit: Unit): Operation | undefined {
-    const isBack = save.isEdit && this.row(key)?.value === save.written.get(unit)?.after[0]?.value;
-    return isBack ? this.#undos.get(this.commitsOf(key).at(-1)?.revision ?? 0) : undefined;
+  /** Returns whether a key is as its unit has left it, because the user has undone every later change, if there was any. */
+  #isAsWritten(key: string, unit: Unit): boolean {
+    const last = this.commitsOf(key).at(-1)?.revision ?? 0;
+    return this.#originOf(key, last) === this.#originOf(key, unit.revision);
+  }
+
+  /** Follows an undo or a redo back to the commit whose result it has restored. Any other commit is its own origin. */
+  #originOf(key: string, revision: number): number {
+    const { parent, units = [] } = this.#writers.get(revision) ?? {};
+    const unit = units.find(({ keys }) => keys.includes(key));
+    const inverted = unit && parent?.written.get(unit);
+    if (!inverted) return revision;
+    const commits = this.commitsOf(key);
+    const previous = commits.findLast((one) => one.revision < inverted.revision);
+    const restored = commits.find((one) => one.revision === revision)?.rows.get(key);
+    if (!restored !== !previous?.rows.get(key)) return revision;
+    return this.#originOf(key, previous?.revision ?? 0);
   }
 
   /**
    * Returns whether an undo must respect a deletion after a revision. etcd can only require that a key is missing, so an
    * undo cannot notice a deletion while it runs, nor one before a transaction that was in flight at a kill is sent again.
+   * A deletion by an undo, or one that the user has undone, is a step back.
    */
-  #isDeletedSince(
-    key: string,
-    after: number,
-    { parent, wasKilled }: Operation,
-    unit: Unit,
-  ): boolean {
-    if (parent === null || wasKilled || this.#returnedBy(parent, key, unit)) return false;
-    return this.commitsOf(key).some(
-      ({ revision, rows }) =>
-        revision > after && revision <= this.#stepStart && rows.get(key) === null,
-    );
+  #isDeletedSince(key: string, after: number, { parent, wasKilled }: Operation): boolean {
+    if (parent === null || wasKilled) return false;
+    const later = this.commitsOf(key).filter(({ revision }) => revision > after);
+    const lastUndo = later.findLast(({ revision }) => this.#writers.get(revision)?.parent);
+    return later.some(({ revision, rows, isByApp }) => {
+      const isStepBack = isByApp && revision <= (lastUndo?.revision ?? 0);
+      return revision <= this.#stepStart && rows.get(key) === null && !isStepBack;
+    });
   }
 
   #namesOf(change: Change): Pick<Unit, 'source' | 'target'>[] {

@@ -23,6 +23,9 @@ export class World {
   /** The keys of each folder. */
   readonly names: string[];
   readonly isPlain: boolean;
+  /** The chain starts with more operations than are kept. */
+  readonly isCrowded: boolean;
+  hasFaults = true;
   readonly #padding: string;
   #commitsSeen = 0;
 
@@ -35,6 +38,7 @@ export class World {
     this.isPlain = isPlain;
     const roll = this.random.below(20);
     const [isLarge, isHeavy] = [roll === 0, !isPlain && seed % 50 === 0 && roll > 0];
+    this.isCrowded = seed % 20 === 3 && !isLarge;
     this.names = Array.from({ length: isLarge ? 200 : 6 }, (_, i) => `${100 + i}`);
     this.#padding = isHeavy ? HEAVY_PADDING : '';
     const maxTxnOps = isLarge || isHeavy ? MAX_BULK_OPS : this.pick([2, 4]);

@@ -168,6 +168,11 @@ export interface BulkCheck extends RoleVerdict {
   isDone: boolean;
 }
 
+interface UndoneKey {
+  key: Uint8Array;
+  isDeleted: boolean;
+}
+
 /** A moved key counts once. */
 export interface UndoCheck extends RoleVerdict {
   restores: number;
@@ -176,7 +181,8 @@ export interface UndoCheck extends RoleVerdict {
   skipped: number;
   /** Keys in a transaction whose outcome is unknown. The undo determines it first. */
   uncertain: number;
-  sample: { key: Uint8Array; isDeleted: boolean }[];
+  /** `movedFrom` is the other name of a moved key. It is deleted, unless the move has overwritten a value there. */
+  sample: (UndoneKey & { movedFrom?: UndoneKey })[];
   /** See BulkProgress. */
   mayRestoreDeleted?: true;
 }
@@ -230,7 +236,7 @@ export interface BulkProgress {
   tooLarge?: number;
   /** For the undo of an edit: the key was restored without its lease, which has expired. */
   isLeaseDropped?: boolean;
-  /** In the last item of an undo: how many of the changed keys it deleted, if any. */
+  /** For an undo that has stopped: how many keys it has deleted without moving them, if any. */
   deleted?: number;
   /** For an undo that has stopped: keys that are not restored yet. Undoing the operation again resumes it. */
   left?: number;

@@ -10,7 +10,7 @@ import { leaseTimeOf } from '../shared/lease-time.ts';
 
 export interface RecordedEdit {
   key: Buffer;
-  /** The revision of the change. */
+  /** The revision of the change, or of the undo that has last returned the key to it. */
   revision: number;
   /** The value that was written, or null if the key was deleted. */
   written: Buffer | null;
@@ -18,13 +18,11 @@ export interface RecordedEdit {
   isValueEdit?: boolean;
   /** The key's lease before the change, or 0. */
   formerLease: bigint;
-  /** The revision at which any edit of this key was last undone or redone, or 0. */
-  lastUndoRevision: number;
+  /** The lease that the change left the key with, if any. */
+  lease?: bigint;
 }
 
 export interface UndoPlan {
-  /** The revision at which the undo of a later edit returned the key to the state that this undo expects. */
-  restoredAt?: number | undefined;
   /** The key's former lease has expired, so it is restored without one. */
   dropsLease?: boolean | undefined;
 }
@@ -35,28 +33,35 @@ export interface UndoPlan {
  */
 export async function planUndo(
   etcd: Pick<EtcdConnection, 'range' | 'leaseTimeToLive'>,
-  { key, revision, written, isValueEdit, formerLease, lastUndoRevision }: RecordedEdit,
+  { key, revision, written, isValueEdit, formerLease, lease = 0n }: RecordedEdit,
 ): Promise<UndoPlan> {
-  const plan: UndoPlan = lastUndoRevision > revision ? { restoredAt: lastUndoRevision } : {};
   const current = (await etcd.range({ key }, {})).kvs[0];
-  const hint = editsMessage('seeHistory');
-  if (current === undefined) {
-    if (written !== null) throw failure('Conflict', editsMessage('deletedLater'), hint);
-  } else {
-    const isOwn = [revision, plan.restoredAt].includes(current.modRevision);
-    if (!isOwn || !written?.equals(current.value)) {
-      const nextStep = isValueEdit ? editsMessage('revertOwnEdit') : hint;
-      throw failure('Conflict', editsMessage('changedLater'), nextStep);
-    }
+  const hint = editsMessage('undoLaterChange');
+  if (current === undefined && written !== null) {
+    const hasExpired = lease !== 0n && (await hasEnded(etcd, lease));
+    throw hasExpired
+      ? failure('Conflict', editsMessage('expiredLater'), editsMessage('seeHistory'))
+      : failure('Conflict', editsMessage('deletedLater'), hint);
   }
-  if (formerLease === 0n) return plan;
+  if (current && (current.modRevision !== revision || !written?.equals(current.value))) {
+    const nextStep = isValueEdit ? editsMessage('revertOwnEdit') : hint;
+    throw failure('Conflict', editsMessage('changedLater'), nextStep);
+  }
+  if (formerLease === 0n) return {};
   // An overdue lease is restored too, or else the key would outlive the other keys of that lease.
-  if (leaseTimeOf(await etcd.leaseTimeToLive(formerLease, false)) !== null) return plan;
+  if (!(await hasEnded(etcd, formerLease))) return {};
   // Without its lease, a lock would never be released.
   if (isLockKey(key, leaseToHex(formerLease))) {
     throw failure('FailedPrecondition', editsMessage('lockExpired'));
   }
-  return { ...plan, dropsLease: true };
+  return { dropsLease: true };
+}
+
+async function hasEnded(
+  etcd: Pick<EtcdConnection, 'leaseTimeToLive'>,
+  lease: bigint,
+): Promise<boolean> {
+  return leaseTimeOf(await etcd.leaseTimeToLive(lease, false)) === null;
 }
 
 /** Plans the undo of keys that were saved together. If one has changed since, it throws and names that key. */
@@ -80,7 +85,7 @@ export async function planUndoOfAll(
 export function blockedBy(
   key: Uint8Array,
   cause: CodedError['text'] = editsMessage('keyOrLeaseChanged'),
-  hint: CodedError['text'] = editsMessage('seeHistory'),
+  hint: CodedError['text'] = editsMessage('undoLaterChange'),
 ): Error {
   const message = editsMessage('blockedBy', { key: Buffer.from(key).toString(), cause });
   return failure('Conflict', message, hint);

@@ -32,7 +32,6 @@ it.each([
     revision: 5,
     written: null,
     formerLease: 7n,
-    lastUndoRevision: 0,
   };
   expect(await planUndo(etcd, deletion)).toEqual(isGone ? { dropsLease: true } : {});
 

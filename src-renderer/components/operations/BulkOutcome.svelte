@@ -29,6 +29,7 @@ const summary = $derived.by(() => {
       n: deleted,
       restored: n - deleted,
     });
+  if (isUndone && writesPerKey > 1) return w('undoneMove', { n });
   if (verb === 'undo' || verb === 'redo') return w(`done_${verb}`, { n });
   return w('doneAt', { done: w(`done_${verb}`, { n }), revision });
 });

@@ -113,6 +113,7 @@ const en = {
   cancelledBack: 'Cancelled.',
   undoneNone: 'Nothing was undone.',
   undoneDeleted: { one: 'Undone: {n} key deleted.', other: 'Undone: {n} keys deleted.' },
+  undoneMove: { one: 'Undone: {n} key moved back.', other: 'Undone: {n} keys moved back.' },
   undoneMixed: {
     one: 'Undone: {n} key deleted, {restored} restored.',
     other: 'Undone: {n} keys deleted, {restored} restored.',
@@ -237,6 +238,7 @@ const zh: Translation<typeof en> = {
   cancelledBack: '已取消。',
   undoneNone: '没有撤销任何更改。',
   undoneDeleted: '已撤销：删除了 {n} 个键。',
+  undoneMove: '已撤销：移回了 {n} 个键。',
   undoneMixed: '已撤销：删除了 {n} 个键，恢复了 {restored} 个键。',
   done_undo: '已撤销：恢复了 {n} 个键。',
   skippedCount: '已跳过 {n} 个键',

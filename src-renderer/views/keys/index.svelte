@@ -89,7 +89,9 @@ $effect(() => {
 });
 $effect(() => {
   const operations = model.operations.all ?? [];
-  untrack(() => model.bookmarks.followUndos(operations));
+  untrack(() => {
+    for (const { from, to } of model.bookmarks.followUndos(operations)) model.tabs.follow(from, to);
+  });
 });
 $effect(() => {
   const now = outage;

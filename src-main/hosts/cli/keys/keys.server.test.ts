@@ -220,7 +220,7 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
     expect(moved.stderr).toContain('Skipped 2 keys whose destination exists');
     expect(await below('/m/')).toEqual({ '/m/a': '1', '/m/c': '3' });
     const { id } = JSON.parse(moved.stdout) as { id: string };
-    expect((await keys('undo', id)).stdout).toBe('1 key restored\n');
+    expect((await keys('undo', id)).stdout).toBe('1 key moved back\n');
     expect(await below('/m/')).toEqual(old);
 
     const asked = await keys('delete', '--start', '/m/a', '--end', '/m/c', '/n/c');

@@ -38,7 +38,13 @@ import { OperationFolder } from './operation-folder.ts';
 import { type ApplyWork, editOf, isRevert, type Work, writesPerKey } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
 import { targetsOf, toProgress, toView, unreadableView } from './operation-view.ts';
-import { remainingWork, stepsToCheck, undoStepsToCheck, unsentUndo } from './operation-work.ts';
+import {
+  planEditUndo,
+  remainingWork,
+  stepsToCheck,
+  undoStepsToCheck,
+  unsentUndo,
+} from './operation-work.ts';
 import { type RetryOptions, retryingReader, withRetries } from './retry.ts';
 import { recheckAfterOutage } from './same-cluster.ts';
 import { firstChangedKey, stageChanges } from './staged-changes.ts';
@@ -194,7 +200,7 @@ export class BulkOperations implements Disposable {
       const planned = { target: undone, earlierUndos: undone.undos, journal: undefined };
       await role.checkSteps(() => undoStepsToCheck(this.#folder, planned));
       const { firstKey, work } = undone.header;
-      const edit = await this.#folder.planEditUndo(this.#startupReader, undone);
+      const edit = await planEditUndo(this.#startupReader, this.#folder, undone);
       const undo: Work = { kind: 'undo', of: id, writesPerKey: writesPerKey(work), ...edit };
       if (isRevert(work)) undo.isOfRevert = true;
       if (undone.isReversal) undo.isRedo = true;
@@ -224,7 +230,7 @@ export class BulkOperations implements Disposable {
     await role.noteSteps(() => undoStepsToCheck(folder, planned));
     role.requireReadable();
     const verdict = role.verdict();
-    const { edit } = await folder.planEditUndo(etcd, undone);
+    const { edit } = await planEditUndo(etcd, folder, undone);
     const source = { connection: this.#etcd, folder, policy, retry: { ...this.#retry, signal } };
     const undo = unsentUndo(source, { ...planned, edit });
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
@@ -384,12 +390,10 @@ export class BulkOperations implements Disposable {
     sink: StreamSink<BulkProgress>,
   ): Promise<void> {
     const folder = this.#folder;
-    let deleted = 0;
     const publish = (progress: RunProgress) => {
       void folder.setProgress(id, progress);
       operation.progress = progress;
-      const item = toProgress(operation);
-      sink.push(deleted === 0 ? item : { ...item, deleted });
+      sink.push(toProgress(operation));
       this.#changes.emit();
     };
     // Reporting the id now lets the caller cancel before the first transaction.
@@ -420,9 +424,10 @@ export class BulkOperations implements Disposable {
     if (this.#isDisposed && end.ended === 'cancelled') end.ended = null;
     try {
       try {
+        const deleted = isUndo ? await countDeleted(journal) : 0;
+        if (deleted > 0) end.deleted = deleted;
         // This write fails if the disk is full.
         await journal.recordStop(end);
-        if (isUndo) deleted = await countDeleted(journal);
       } finally {
         await journal.close();
       }

@@ -10,7 +10,7 @@ export const MAX_CONFLICTS_NAMED = 20;
 export interface RunProgress
   extends Omit<
     BulkProgress,
-    'id' | 'canUndo' | 'left' | 'undone' | 'undoneUncertain' | 'deleted' | 'isLeaseDropped'
+    'id' | 'canUndo' | 'left' | 'undone' | 'undoneUncertain' | 'isLeaseDropped'
   > {
   /** Null before the first step. */
   cursor: Cursor | null;

@@ -3,6 +3,7 @@
 import type { BulkChange, BulkStep } from '../bulk-change.ts';
 import { nameOf } from '../key-lookup.ts';
 import type { OperationFile } from './operation-file.ts';
+import type { OwnWrites } from './own-writes.ts';
 
 /** The next step to undo, as a position in the journal of the original operation. */
 interface UndoPosition {
@@ -15,9 +16,11 @@ export class LaterWrites {
   /** The last write of each step by an undo or a redo. */
   readonly #steps = new Map<string, { revision: number; isUndone: boolean }>();
   readonly #deletions: ReadonlyMap<string, number>;
+  readonly #own: OwnWrites | undefined;
 
-  /** `deletions` has the revision at which each key was last deleted, except by the operation itself. */
-  constructor(deletions: ReadonlyMap<string, number> = new Map()) {
+  /** `deletions` has the revision at which each key was last deleted, except by the operation or an undone step. */
+  constructor(own?: OwnWrites, deletions: ReadonlyMap<string, number> = new Map()) {
+    this.#own = own;
     this.#deletions = deletions;
   }
 
@@ -35,13 +38,18 @@ export class LaterWrites {
     return this.#steps.size === 0 ? undefined : this.#steps.get(stepName(step));
   }
 
-  /** A key that another client has deleted later stays deleted, so it gets a condition that no key can meet. */
+  /**
+   * Adapts the conditions of a step. A key that a later undo has returned is expected at the revision of that undo. A key
+   * that was deleted again stays deleted, so it gets a condition that no key can meet.
+   */
   guard(undo: BulkStep, writtenAt = this.lastWriteOf(undo)?.revision ?? 0): BulkStep {
-    const guarded = (change: BulkChange): BulkChange => {
-      const deletedAt = change.old === null ? (this.#deletions.get(nameOf(change.key)) ?? 0) : 0;
-      return deletedAt > writtenAt ? { ...change, expectModRevision: deletedAt } : change;
+    const expected = ({ key, old, expectModRevision }: BulkChange): number => {
+      if (old !== null) return this.#own?.lastReturnTo(key, expectModRevision) ?? expectModRevision;
+      const deletedAt = this.#deletions.get(nameOf(key)) ?? 0;
+      return deletedAt > writtenAt ? deletedAt : expectModRevision;
     };
-    return this.#deletions.size === 0 ? undo : { ...undo, changes: undo.changes.map(guarded) };
+    const changes = undo.changes.map((one) => ({ ...one, expectModRevision: expected(one) }));
+    return { ...undo, changes };
   }
 }
 

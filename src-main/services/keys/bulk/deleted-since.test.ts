@@ -52,7 +52,8 @@ function fakeServer(scripts: Script[], keysInRange: number) {
 async function undo(scripts: Script[], keysInRange = 129, tickMs = 50) {
   const [etcd, clock] = [fakeServer(scripts, keysInRange), new FakeClock()];
   const retry = { clock, signal: new AbortController().signal };
-  const source = { connection: etcd, folder: { open: async () => deletion }, retry, policy: {} };
+  const folder = { open: async () => deletion, all: async () => [] };
+  const source = { connection: etcd, folder, retry, policy: {} };
   const operation = { parent: { id: 'b1' }, earlierUndos: [], header: { work: { kind: 'undo' } } };
   const { steps, ...options } = remainingWork(source as never, operation as never);
   const run = runBulk(etcd, steps, { ...retry, ...options });

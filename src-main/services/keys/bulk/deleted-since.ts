@@ -47,13 +47,15 @@ export async function deletedSince(
   journal: OperationFile,
   retry: RetryOptions & { signal: AbortSignal; clock: Clock },
   policy: ReplayPolicy = {},
+  isUndoneStep: (key: Buffer, revision: number) => boolean = () => false,
 ): Promise<LaterDeletions> {
   const revisions = new Map<string, number>();
   const own = await deletedBy(journal);
   if (own === null) return { revisions, isComplete: true };
   const { signal, clock } = retry;
   const onEvent: Search['onEvent'] = ({ key, modRevision }) => {
-    if (!own.revisions.has(modRevision)) revisions.set(nameOf(key), modRevision);
+    if (own.revisions.has(modRevision) || isUndoneStep(key, modRevision)) return;
+    revisions.set(nameOf(key), modRevision);
   };
   let isComplete = false;
   try {

@@ -90,7 +90,7 @@ describe('the stored journal', () => {
 
   const range = { prefix: a, rangeEnd: b };
   const renaming = { from: a, to: b, replace: true };
-  const plan = { restoredAt: 3, dropsLease: true };
+  const plan = { dropsLease: true };
   const edit = { verb: 'save', bytes: 2, isReverted: true, keys: [{ key: a, ...plan }], ...plan };
   const bulk = (scope: object, action: object) => ({ kind: 'bulk', scope, action, revision: 2 });
   const source = { name: 'n', prefix: b, revision: 3 };

@@ -76,6 +76,7 @@ type StoredWork =
     };
 
 interface StoredUndoPlan {
+  /** Releases up to 0.12.0 wrote it. It is now derived from the other journals (own-writes.ts). */
   restoredAt?: number | undefined;
   dropsLease?: boolean | undefined;
 }
@@ -164,6 +165,7 @@ interface StoredProgress {
   unverified?: number;
   unverifiedSkips?: number;
   mayRestoreDeleted?: true;
+  deleted?: number;
 }
 
 /** An entry that follows the header. */
@@ -346,6 +348,7 @@ function toStoredProgress(progress: RunProgress): StoredProgress {
     ...(progress.unverified !== undefined && { unverified: progress.unverified }),
     ...(progress.unverifiedSkips !== undefined && { unverifiedSkips: progress.unverifiedSkips }),
     ...(progress.mayRestoreDeleted && { mayRestoreDeleted: true }),
+    ...(progress.deleted !== undefined && { deleted: progress.deleted }),
   };
 }
 
@@ -369,6 +372,7 @@ function fromStoredProgress(stored: StoredProgress): RunProgress {
     ...(stored.unverified !== undefined && { unverified: stored.unverified }),
     ...(stored.unverifiedSkips !== undefined && { unverifiedSkips: stored.unverifiedSkips }),
     ...(stored.mayRestoreDeleted && { mayRestoreDeleted: true }),
+    ...(stored.deleted !== undefined && { deleted: stored.deleted }),
   };
 }
 
@@ -444,13 +448,9 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
 }
 
 function copyEdit(edit: EditInfo | StoredEdit): EditInfo & StoredEdit {
-  const { verb, bytes, isReverted, restoredAt, dropsLease } = edit;
-  const keys = edit.keys?.map((one) => ({
-    key: one.key,
-    restoredAt: one.restoredAt,
-    dropsLease: one.dropsLease,
-  }));
-  return { verb, bytes, isReverted, keys, restoredAt, dropsLease };
+  const { verb, bytes, isReverted, dropsLease } = edit;
+  const keys = edit.keys?.map((one) => ({ key: one.key, dropsLease: one.dropsLease }));
+  return { verb, bytes, isReverted, keys, dropsLease };
 }
 
 function copyScope(scope: BulkScope | StoredScope): BulkScope & StoredScope {

@@ -21,10 +21,7 @@ import { Sequencer } from '#base/sequencer.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { ownerHint } from '#supervisor/owner-hint.ts';
 import { failure } from '../../shared/errors.ts';
-import { planUndo, planUndoOfAll, type RecordedEdit } from '../edit-undo.ts';
 import type { AppliedEdit } from '../key-edit.ts';
-import { nameOf } from '../key-lookup.ts';
-import type { PlanEtcd } from './bulk-plan.ts';
 import type { RunProgress } from './bulk-progress.ts';
 import { type EditJournal, journalOf } from './edit-journal.ts';
 import {
@@ -37,7 +34,7 @@ import {
   requestCancel,
 } from './operation-claim.ts';
 import { OperationFile, pendingPathOf } from './operation-file.ts';
-import { type EditInfo, editedKeys, editOf, type OperationHeader } from './operation-header.ts';
+import type { OperationHeader } from './operation-header.ts';
 import { deletableOf, dismissedWith, expiredOf } from './operation-retention.ts';
 import { Operation, type StoredOperation } from './operation-state.ts';
 
@@ -180,61 +177,6 @@ export class OperationFolder {
     const id = await this.#addFinished(journalOf(edits));
     await this.prune();
     return id;
-  }
-
-  /** Returns the fields that the undo of an edit adds to its work; none for a bulk operation. Throws Conflict. */
-  async planEditUndo(etcd: PlanEtcd, undone: Operation): Promise<{ edit?: EditInfo }> {
-    const info = editOf(undone.header.work);
-    if (info === null) return {};
-    const edit = { verb: info.verb, bytes: info.bytes, isReverted: !info.isReverted };
-    const recorded = await this.#recordedEdits(undone);
-    const [first] = recorded;
-    if (first === undefined) return { edit };
-    if (info.keys === undefined) return { edit: { ...edit, ...(await planUndo(etcd, first)) } };
-    const keys = await planUndoOfAll(etcd, recorded);
-    return { edit: { ...edit, keys, dropsLease: keys.some(({ dropsLease }) => dropsLease) } };
-  }
-
-  /** Returns the writes of an edit that are in effect. The undo skips those that an earlier one has reverted. */
-  async #recordedEdits(undone: Operation): Promise<RecordedEdit[]> {
-    const edits = await this.#writesOf(undone.id);
-    const undoneAt = new Map(edits.map(({ key }) => [nameOf(key), 0]));
-    const ownUndos = new Set(undone.tree.slice(1).map(({ id }) => id));
-    const lastOwn = new Map<string, { revision: number; isReverted: boolean }>();
-    for (const { id: undo, header, isReversal } of await this.all()) {
-      if (header.work.kind !== 'undo') continue;
-      if (!editedKeys(header).some((key) => undoneAt.has(nameOf(key)))) continue;
-      // An undo can need several transactions, so its keys can have different revisions.
-      for (const { key, revision } of await this.#writesOf(undo)) {
-        const name = nameOf(key);
-        undoneAt.set(name, Math.max(undoneAt.get(name) ?? 0, revision));
-        if (ownUndos.has(undo) && revision > (lastOwn.get(name)?.revision ?? 0)) {
-          lastOwn.set(name, { revision, isReverted: isReversal !== undone.isReversal });
-        }
-      }
-    }
-    const isSave = undone.header.work.kind === 'edit';
-    return edits
-      .filter(({ key }) => !lastOwn.get(nameOf(key))?.isReverted)
-      .map((edit) => ({
-        ...edit,
-        isValueEdit: isSave && edit.isValueEdit === true,
-        lastUndoRevision: undoneAt.get(nameOf(edit.key)) ?? 0,
-      }));
-  }
-
-  #writesOf(id: string): Promise<Omit<RecordedEdit, 'lastUndoRevision'>[]> {
-    return this.withJournal(id, async (journal) => {
-      const writes = [];
-      for await (const { steps, revision } of journal.done()) {
-        for (const { key, put, old } of steps.flatMap(({ changes }) => changes)) {
-          if (put === 'stays') continue;
-          const [written, formerLease] = [put?.value ?? null, old?.lease ?? 0n];
-          writes.push({ key, revision, written, formerLease, isValueEdit: Boolean(put && old) });
-        }
-      }
-      return writes;
-    });
   }
 
   #addFinished({ header, transactions, progress }: EditJournal): Promise<string> {

@@ -88,13 +88,10 @@ export function adjustStep(step: BulkStep, plan: EditInfo | undefined): BulkStep
 }
 
 function adjusted(change: BulkChange, edit: EditInfo): BulkChange {
-  const { restoredAt, dropsLease } = edit.keys?.find(({ key }) => change.key.equals(key)) ?? edit;
-  let { expectModRevision, put } = change;
-  if (change.old !== null) expectModRevision = restoredAt ?? expectModRevision;
-  // The later deletion was the user's own undo.
-  else if (expectModRevision === restoredAt) expectModRevision = 0;
-  if (dropsLease && put !== null && put !== 'stays') put = { ...put, lease: 0n };
-  return { ...change, expectModRevision, put };
+  const { dropsLease } = edit.keys?.find(({ key }) => change.key.equals(key)) ?? edit;
+  const { put } = change;
+  if (!dropsLease || put === null || put === 'stays') return change;
+  return { ...change, put: { ...put, lease: 0n } };
 }
 
 export interface OperationHeader {

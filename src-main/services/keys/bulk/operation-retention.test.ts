@@ -76,8 +76,16 @@ it('does not count the undo of a revert as a revert', () => {
   expect(expiredAfter(...reverts, undo)).toEqual([]);
 });
 
-it('counts the undos and redos of a rename as operations on one key', () => {
-  const chain = Array.from({ length: MAX_EDITS_KEPT }, (_, i) => undoOfRename(`b${i + 2}`));
+it('keeps every operation while they are undone, newest first', () => {
+  const folders = times(MAX_OPERATIONS_KEPT, folder(2));
+  const undos = folders.map(
+    (_, i): Done => [{ kind: 'undo', of: `b${folders.length - i}`, writesPerKey: 1 }, 2],
+  );
+  expect(expiredAfter(...folders, ...undos)).toEqual([]);
+});
+
+it('counts the redos of a rename as operations on one key', () => {
+  const chain = Array.from({ length: 2 * MAX_EDITS_KEPT }, (_, i) => undoOfRename(`b${i + 2}`));
   expect(expiredAfter(folder(1), RENAME, ...chain)).toEqual(['b2']);
 });
 

@@ -62,20 +62,21 @@ export function deletableOf(
   return [...new Set([...all.filter(isEmpty), ...roots.flatMap(below)])];
 }
 
-/** Each group has its own limit. Only edits record their size, so only they are also limited by it. */
+/**
+ * Each group has its own limit. Only edits record their size, so only they are also limited by it. Undos are counted
+ * apart, because undoing the newest operations must not delete the older ones that the user undoes next.
+ */
 function beyondLimits(all: readonly Operation[]): Operation[] {
-  const counts = new Map<string, number>();
-  let [edits, bytes] = [0, 0];
+  const totals = new Map<string, { count: number; bytes: number }>();
   return all.filter((operation) => {
     const edit = editOf(operation.header.work);
-    if (edit !== null) {
-      bytes += edit.bytes;
-      return ++edits > MAX_EDITS_KEPT || (edits > 1 && bytes > MAX_EDIT_BYTES_KEPT);
-    }
-    const group = `${extentOf(operation)} ${isRevert(operation.header.work) ? 'revert' : 'bulk'}`;
-    const count = (counts.get(group) ?? 0) + 1;
-    counts.set(group, count);
-    return count > (operation.isForOneKey ? MAX_EDITS_KEPT : MAX_OPERATIONS_KEPT);
+    const kind = isRevert(operation.header.work) ? 'revert' : 'bulk';
+    const group = `${edit ? 'edit' : `${extentOf(operation)} ${kind}`} ${operation.isReversal}`;
+    const total = totals.getOrInsert(group, { count: 0, bytes: 0 });
+    total.count += 1;
+    total.bytes += edit?.bytes ?? 0;
+    const limit = edit || operation.isForOneKey ? MAX_EDITS_KEPT : MAX_OPERATIONS_KEPT;
+    return total.count > limit || (total.count > 1 && total.bytes > MAX_EDIT_BYTES_KEPT);
   });
 }
 

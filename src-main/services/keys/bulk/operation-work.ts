@@ -6,7 +6,8 @@ import type { KeyAccess } from '#common/users/key-access.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
-import type { BulkStep } from '../bulk-change.ts';
+import { type BulkStep, leaseOf } from '../bulk-change.ts';
+import { planUndo, planUndoOfAll, type RecordedEdit } from '../edit-undo.ts';
 import { readInThread } from '../files/file-reader.ts';
 import type { ReplayPolicy } from '../revisions/replay-policy.ts';
 import { bulkSteps, type PlanEtcd } from './bulk-plan.ts';
@@ -15,8 +16,9 @@ import { deletedSince } from './deleted-since.ts';
 import { importSteps } from './key-import.ts';
 import type { OperationFile } from './operation-file.ts';
 import type { OperationFolder } from './operation-folder.ts';
-import { adjustStep, type EditInfo } from './operation-header.ts';
+import { adjustStep, type EditInfo, editOf } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
+import { OwnWrites } from './own-writes.ts';
 import type { RetryOptions } from './retry.ts';
 import { stagedSteps } from './staged-changes.ts';
 
@@ -90,6 +92,41 @@ export async function* undoStepsToCheck(
   }
 }
 
+/** Returns the fields that the undo of an edit adds to its work; none for a bulk operation. Throws Conflict. */
+export async function planEditUndo(
+  etcd: PlanEtcd,
+  folder: OperationFolder,
+  target: Operation,
+): Promise<{ edit?: EditInfo }> {
+  const info = editOf(target.header.work);
+  if (info === null) return {};
+  const edit = { verb: info.verb, bytes: info.bytes, isReverted: !info.isReverted };
+  const recorded = await editsInEffect(folder, target);
+  const [first] = recorded;
+  if (first === undefined) return { edit };
+  if (info.keys === undefined) return { edit: { ...edit, ...(await planUndo(etcd, first)) } };
+  const keys = await planUndoOfAll(etcd, recorded);
+  return { edit: { ...edit, keys, dropsLease: keys.some(({ dropsLease }) => dropsLease) } };
+}
+
+async function editsInEffect(folder: OperationFolder, target: Operation): Promise<RecordedEdit[]> {
+  const later = new LaterWrites(await OwnWrites.read(folder, target));
+  await addEarlierUndos(folder, { target, earlierUndos: target.undos }, later);
+  const inverse = await folder.withJournal(target.id, (journal) =>
+    Array.fromAsync(undoSteps(journal, undefined, later)),
+  );
+  return inverse
+    .flatMap(({ changes }) => changes)
+    .map(({ key, expectModRevision, put, old }) => ({
+      key,
+      revision: expectModRevision,
+      written: old?.value ?? null,
+      isValueEdit: target.header.work.kind === 'edit' && put !== null && old !== null,
+      lease: leaseOf(old),
+      formerLease: leaseOf(put),
+    }));
+}
+
 async function addEarlierUndos(
   folder: OperationFolder,
   { target, earlierUndos }: Pick<UndoWork, 'target' | 'earlierUndos'>,
@@ -159,9 +196,13 @@ function remainingUndo(
   let later: LaterWrites | undefined;
   let isUnchecked = false;
   async function readLater(undone: OperationFile): Promise<LaterWrites> {
-    const deletions = await deletedSince(connection, undone, retry, policy);
+    const own = await OwnWrites.read(folder, target);
+    const deletions = await deletedSince(connection, undone, retry, policy, (key, revision) =>
+      own.isUndoneStep(key, revision),
+    );
     isUnchecked = !deletions.isComplete;
-    return addEarlierUndos(folder, { target, earlierUndos }, new LaterWrites(deletions.revisions));
+    const writes = new LaterWrites(own, deletions.revisions);
+    return addEarlierUndos(folder, { target, earlierUndos }, writes);
   }
   async function* steps(): AsyncGenerator<BulkStep, undefined> {
     const from = undoPosition(journal);

@@ -45,11 +45,20 @@ export async function checkUndo(
       const isDeleted = isDeletion(step);
       check[isSkipped ? 'skipped' : isDeleted ? 'deletes' : 'restores'] += 1;
       if (isSkipped) continue;
-      const { key } = step.changes.findLast(({ put }) => isDeleted || put !== null) as BulkChange;
-      if (limit.admits(check.sample.length, key.length)) check.sample.push({ key, isDeleted });
+      const named = namesOf(step);
+      const bytes = named.key.length + (named.movedFrom?.key.length ?? 0);
+      if (limit.admits(check.sample.length, bytes)) check.sample.push(named);
     }
   }
   return check;
+}
+
+/** The undo of a move writes two keys, of which the last that gets a value stands for the step. */
+function namesOf({ changes }: BulkStep): UndoCheck['sample'][number] {
+  const main = (changes.findLast(({ put }) => put !== null) ?? changes.at(-1)) as BulkChange;
+  const other = changes.find((change) => change !== main);
+  const nameOf = ({ key, put }: BulkChange) => ({ key, isDeleted: put === null });
+  return { ...nameOf(main), ...(other && { movedFrom: nameOf(other) }) };
 }
 
 async function* batchesOf(steps: AsyncIterable<BulkStep>): AsyncGenerator<BulkStep[]> {

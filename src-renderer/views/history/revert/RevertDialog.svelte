@@ -49,13 +49,19 @@ const isRestricted = $derived(!access.canReadPrefix(new Uint8Array()));
 const undoVerb =
   'operation' in target && outcomeVerb(target.operation) === 'undo' ? 'redo' : 'undo';
 const count = $derived((check?.restores ?? 0) + (check?.deletes ?? 0));
-const names = $derived(check?.sample.map(({ key }) => displayBytes(key)) ?? []);
+const unnamed = $derived(count - (check?.sample.length ?? 0));
+/** The undo of a move writes both names of a key. */
+const written = $derived(
+  check?.sample.flatMap((one) =>
+    'movedFrom' in one && one.movedFrom ? [one, one.movedFrom] : [one],
+  ) ?? [],
+);
 /** The written keys if the preview names them all, and otherwise the prefix that contains them. */
 const places = $derived.by(() => {
-  if (count > names.length) {
+  if (unnamed > 0) {
     return [{ key: 'filter' in target ? target.filter.prefix : new Uint8Array(), isPrefix: true }];
   }
-  return check?.sample.map(({ key }) => ({ key, isPrefix: false })) ?? [];
+  return written.map(({ key }) => ({ key, isPrefix: false }));
 });
 const title = $derived.by(() => {
   if ('operation' in target) return w(`${undoVerb}Title`);
@@ -139,13 +145,13 @@ const command = $derived.by(() => {
   {:else if run.phase === 'checked' && check !== null}
     {#if count > 0}
       <ul class="sample sm" data-testid="revert-sample">
-        {#each check.sample as { key, isDeleted }, i (i)}
-          <li title={names[i]}>
+        {#each written as { key, isDeleted }, i (i)}
+          <li title={displayBytes(key)}>
             <span class="grow"><KeyName shown={displayBytes(key)} /></span>
             <span class={isDeleted ? 't-danger' : 'dim'}>{w(isDeleted ? 'verdict_delete' : 'verdict_restore')}</span>
           </li>
         {/each}
-        {#if count > names.length}<li class="faint">{w('andMore', { n: count - names.length })}</li>{/if}
+        {#if unnamed > 0}<li class="faint">{w('andMore', { n: unnamed })}</li>{/if}
       </ul>
     {/if}
     {#if check.skipped > 0}<p class="t-warn" data-testid="revert-skipped">{w('undoSkipped', { n: check.skipped })}</p>{/if}

@@ -50,6 +50,21 @@ test('a rename keeps the lease and the tab, and Undo brings the old name back', 
   expect(values('a', 'c')).toEqual(['mine', null]);
 });
 
+test.each(['move', 'copy'] as const)(
+  'a background tab follows the undo of a %s that was started elsewhere',
+  async (action) => {
+    const { served, model, name, done, tabs } = await started(action);
+    await name('/app/c');
+    await done();
+    model.tabs.keep(utf8Encode('/app/c'));
+    model.tabs.keep(utf8Encode('/app/b'));
+    const handlers = { onItems: () => {}, onEnd: () => {} };
+    served.open('keys.bulkUndo', { clusterId: 'c1', id: 'b1' }, handlers);
+    await expect.poll(tabs).toEqual(['/app/a', '/app/b']);
+    expect(model.tabs.active?.name).toBe('/app/b');
+  },
+);
+
 test('a star moves only with a rename that succeeds, and returns with its undo', async () => {
   const { model, name, done, find } = await started('move');
   model.bookmarks.toggleStar(utf8Encode('/app/a'));

@@ -28,22 +28,16 @@ export async function reportOneKey(
   const { browser, tabs } = model;
   const isOpen = (one: Uint8Array) =>
     browser.opened.key !== null && equalBytes(browser.opened.key, one);
-  let isUndone = false;
-  async function onundone(): Promise<void> {
-    isUndone = !isUndone;
-    const [from, to] = isUndone ? [key, source] : [source, key];
-    if (kind !== 'lease' && isOpen(from)) tabs.replace(from, to);
-    await model.reload();
-  }
   const ifDeleted =
     kind === 'lease' && expiryLink(app, cluster.id, places, progress?.revision ?? 0);
   const edit = { key, undoId: progress?.id, ...(ifDeleted && { ifDeleted }) };
   app.toasts.done(
     text,
-    undoAction(app, change.client, cluster, edit, () => void onundone()),
+    undoAction(app, change.client, cluster, edit, () => void model.reload()),
   );
 
-  if (kind === 'move' && progress !== null) model.bookmarks.rename(progress.id, source, key);
+  if (kind !== 'lease' && progress !== null)
+    model.bookmarks.rename(progress.id, source, key, kind === 'copy');
   // The user may have opened another key while the change was running.
   if (kind === 'move' && isOpen(source)) tabs.replace(source, key);
   else if (kind === 'copy' && isOpen(source)) browser.openKey(key);

@@ -1,6 +1,6 @@
 import { isRecord, itemsOf } from '#common/workspace/merge.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { MAX_EDITS_KEPT } from '#lib/limits.ts';
 import type { TextStorage } from '#lib/text-storage.ts';
 import { SavedEntry } from '#lib/workspace/saved-entry.svelte.ts';
@@ -11,7 +11,7 @@ export const MAX_RECENT = 10;
 
 export type StarList = 'starred' | 'folders';
 
-/** The rename of a starred key. It is stored, because it can be undone much later, and in another view or process. */
+/** The rename or duplication of a key. It is stored, because it can be undone much later, and in another view or process. */
 interface Rename {
   /** The ID of the operation. */
   id: string;
@@ -20,6 +20,8 @@ interface Rename {
   /** The key that it has overwritten had its own star. */
   keepsStar: boolean;
   isUndone: boolean;
+  /** No star moves, because the key had none or was only duplicated. */
+  isStarless?: boolean;
 }
 
 /** The starred keys and folders and the recently opened keys of one cluster, stored on this machine in display form. */
@@ -59,20 +61,25 @@ export class KeyBookmarks {
     return true;
   }
 
-  /** Moves the star of a key that the operation `id` has renamed. */
-  rename(id: string, source: Uint8Array, target: Uint8Array): void {
+  /** Records that the operation `id` has renamed or duplicated a key. A renamed key takes its star along. */
+  rename(id: string, source: Uint8Array, target: Uint8Array, isCopy = false): void {
     const [from, to] = [displayBytes(source), displayBytes(target)];
-    if (!this.isStarred(from)) return;
-    this.#moveStar({ id, from, to, keepsStar: this.isStarred(to), isUndone: false });
+    const isStarless = isCopy || !this.isStarred(from);
+    this.#follow({ id, from, to, keepsStar: this.isStarred(to), isUndone: false, isStarless });
   }
 
-  /** Moves the stars of the renames that have been undone or redone. */
-  followUndos(operations: readonly Pick<KeyOperation, 'id' | 'state'>[]): void {
+  /** Moves the stars of the renames that have been undone or redone, and returns those moves for the tabs to follow. */
+  followUndos(
+    operations: readonly Pick<KeyOperation, 'id' | 'state'>[],
+  ): { from: Uint8Array; to: Uint8Array }[] {
+    const moves = [];
     for (const rename of this.#renames) {
       const state = operations.find(({ id }) => id === rename.id)?.state;
-      if (state === (rename.isUndone ? 'done' : 'undone'))
-        this.#moveStar({ ...rename, isUndone: !rename.isUndone });
+      if (state !== (rename.isUndone ? 'done' : 'undone')) continue;
+      const [from, to] = this.#follow({ ...rename, isUndone: !rename.isUndone });
+      moves.push({ from: typedBytes(from), to: typedBytes(to) });
     }
+    return moves;
   }
 
   visit(key: Uint8Array): void {
@@ -89,17 +96,21 @@ export class KeyBookmarks {
     return itemsOf(this.#entry.fields.renames).filter(isRename);
   }
 
-  #moveStar(rename: Rename): void {
-    const { id, isUndone, keepsStar } = rename;
+  /** Stores the state of a rename, and returns the names in its present direction. */
+  #follow(rename: Rename): [from: string, to: string] {
+    const { id, isUndone, keepsStar, isStarless } = rename;
     const [from, to] = isUndone ? [rename.to, rename.from] : [rename.from, rename.to];
     const starred = new Set(this.starred);
-    if (starred.has(from)) starred.add(to);
-    if (!(isUndone && keepsStar)) starred.delete(from);
+    if (!isStarless) {
+      if (starred.has(from)) starred.add(to);
+      if (!(isUndone && keepsStar)) starred.delete(from);
+    }
     const renames = [rename, ...this.#renames.filter((other) => other.id !== id)];
     this.#entry.setFields({
       starred: [...starred].sort(),
       renames: renames.slice(0, MAX_EDITS_KEPT),
     });
+    return [from, to];
   }
 }
 

@@ -60,6 +60,22 @@ export class KeyTabs {
     if (!this.#isUnsaved(from)) this.closed(from);
   }
 
+  /** Like `replace` if the old name has a tab, but a tab in the background stays there. */
+  follow(from: Uint8Array, to: Uint8Array): void {
+    const tab = this.#find(from);
+    if (tab === null) return;
+    if (tab === this.active) this.replace(from, to);
+    else if (!this.#isUnsaved(from)) {
+      const isPreview = tab === this.preview;
+      if (this.#find(to) === null) {
+        const added = this.#add(to, tab);
+        if (isPreview) this.preview = added;
+      }
+      this.#remove(tab);
+      this.#save();
+    }
+  }
+
   select(tab: KeyTab): void {
     this.compared = null;
     if (tab !== this.active) this.#browser.openKey(tab.key);

@@ -40,6 +40,6 @@ it('lists the uncertain keys of a move, and restores them', async () => {
   expect((await keys('operations')).stdout).toMatch(/0, and up to 3 more .* can be undone/);
   const listed = JSON.parse((await keys('operations --json')).stdout);
   expect(listed).toMatchObject({ changed: 0, uncertain: 3, canUndo: true });
-  expect(await keys('undo b1')).toMatchObject({ code: 0, stdout: '3 keys restored\n' });
+  expect(await keys('undo b1')).toMatchObject({ code: 0, stdout: '3 keys moved back\n' });
   expect((await keys('get /config/2')).code).toBe(0);
 });

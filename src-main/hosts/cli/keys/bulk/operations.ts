@@ -143,11 +143,16 @@ export function undoOperation(id: string, flags: OperationFlags, output: Output)
     const { kind, isRedo, progress, writesPerKey: places } = await operation(target, id);
     if (flags.dryRun) return previewUndo(target, id, flags, output);
     const maxWrites = progress.changed + progress.uncertain;
-    const done = kind === 'undo' && !isRedo ? 'changed again' : 'restored';
+    const done = undoneText(kind === 'undo' && !isRedo, places);
     const plan: OperationPlan = { maxWrites, places, done, skipped: 0, download: flags.download };
     const input = { clusterId: target.clusterId, id };
     return runOperation(target, 'keys.bulkUndo', input, plan, flags, output);
   });
+}
+
+function undoneText(isRedo: boolean, writesPerKey: number): string {
+  if (isRedo) return 'changed again';
+  return writesPerKey === 1 ? 'restored' : 'moved back';
 }
 
 async function previewUndo(
@@ -171,14 +176,18 @@ async function previewUndo(
 
 function undoJson(check: UndoCheck): string {
   const { sample, forbidden, denial, ...counts } = check;
-  const keys = sample.map(({ key, isDeleted }) => ({ ...asText('key', key), isDeleted }));
+  const keys = sample.map(({ key, isDeleted, movedFrom }) => ({
+    ...asText('key', key),
+    isDeleted,
+    movedFrom: movedFrom && { ...asText('key', movedFrom.key), isDeleted: movedFrom.isDeleted },
+  }));
   return jsonLine({ dryRun: true, ...counts, sample: keys, ...forbiddenJson(check) });
 }
 
 function undoText(check: UndoCheck, flags: OperationFlags): string {
   const { sample, restores, deletes, skipped, uncertain } = check;
   const lines = [outcomeText(restores + deletes, 'restored', deletes, 'would be ')];
-  for (const { key, isDeleted } of sample)
+  for (const { key, isDeleted } of sample.flatMap((one) => [one, one.movedFrom ?? []].flat()))
     lines.push(`  ${isDeleted ? 'delete ' : 'restore'} ${formatBytes(key, flags)}`);
   if (restores + deletes > sample.length)
     lines.push(moreKeys(restores + deletes, sample.length).trimEnd());

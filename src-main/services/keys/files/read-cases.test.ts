@@ -15,6 +15,8 @@ it.each<[string, string | Buffer, Record<string, string>, string[]?]>([
     'host,db1\nport,5432\npath,data\nuser,ann\n',
     { host: 'db1', port: '5432', path: 'data', user: 'ann' },
   ],
+  ['the header Setting,Value', 'Setting,Value\nhost,db1\n', { host: 'db1' }],
+  ['the header 配置项,值', '配置项,值\nhost,db1\n', { host: 'db1' }],
   ['decimal commas', '/a;1,5\n/b;2,5\n', { '/a': '1,5', '/b': '2,5' }],
   ['decimal commas after tabs', '/a\t1,5\n/b\t2,5\n', { '/a': '1,5', '/b': '2,5' }],
   ['commas in keys before tabs', '/a,b\t1\n/c,d\t2\n', { '/a,b': '1', '/c,d': '2' }],
@@ -137,7 +139,7 @@ it.each<[string, string | Buffer, Record<string, string>, string[]?]>([
 });
 
 it.each([
-  ['Setting,Value\nhost,db1\n', 'csv', 'rows'],
+  ['Option,Value\nhost,db1\n', 'csv', 'rows'],
   ['Schlüssel;Wert\nhost;db1\n', 'csv', 'rows'],
   ['Sleutel;Waarde\nhost;db1\n', 'csv', 'rows'],
   ['key,default\nhost,db1\n', 'csv', 'rows'],

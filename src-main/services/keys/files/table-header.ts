@@ -2,7 +2,7 @@
 import type { Row } from './table-rows.ts';
 
 /** Column names, the least ambiguous first. A row with one of the CERTAIN names in each list is a header. */
-const KEY_HEADS = ['key', 'keys', '键', '键名', 'name', 'path', 'parameter'];
+const KEY_HEADS = ['key', 'keys', '键', '键名', 'name', 'path', 'parameter', 'setting', '配置项'];
 const VALUE_HEADS = ['value', 'values', '值', 'val', 'content', 'data'];
 const CERTAIN = /^(keys?|values?|键|键名|值)$/;
 /** One of these makes the first row a possible header. */

@@ -284,13 +284,17 @@ describe('invalid arguments', () => {
     for (const _ of [1, 2]) {
       await run(dir, 'clusters', 'create', 'My test', '--nodes', '1', '--no-start');
     }
-    expect((await json(dir, 'clusters', 'status', 'My test')).id).toBe('my-test');
+    const statusOf = async (name: string) => {
+      const { code, stdout } = await run(dir, 'clusters', 'status', name, '--json');
+      return { code, ...JSON.parse(stdout) };
+    };
+    expect((await statusOf('My test')).id).toBe('my-test');
     // Earlier releases saved the same name twice.
     const file = join(dir, 'clusters', 'my-test-2', 'cluster.json');
     await writeFile(file, (await readFile(file, 'utf8')).replace('My test-2', 'My test'));
     const { code, stderr } = await run(dir, 'clusters', 'status', 'My test');
     expect(code).toBe(1);
     expect(stderr).toContain('hint: select one by its id: my-test, my-test-2');
-    expect((await json(dir, 'clusters', 'status', 'my-test')).health).toBe('stopped');
+    expect(await statusOf('my-test')).toMatchObject({ code: 1, health: 'stopped' });
   });
 });

@@ -102,7 +102,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
         await fails('nodes start shop n3', '"clusters start" takes --other-ports');
         for (const _ of ['broken', 'healthy']) {
           expect((await ok('clusters start shop --other-ports')).stdout).toContain(
-            '3 of 3 nodes up',
+            '3 of 3 members respond',
           );
         }
         expect(await mode()).toBe('seeded');
@@ -139,7 +139,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
         await occupy(peerPortsIn(folder).slice(0, 1));
         await fails('clusters start shop', 'run "etcdctl auth disable" before the next start');
         ctl('--user=root:secret', 'auth', 'disable');
-        expect((await ok('clusters start shop')).stdout).toContain('3 of 3 nodes up');
+        expect((await ok('clusters start shop')).stdout).toContain('3 of 3 members respond');
         expect(await mode()).toBe('seeded');
       },
     );
@@ -154,7 +154,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       await fails('clusters start shop', 'Stop that process, and start this cluster once.');
       release();
       for (const keptCount of [2, 0]) {
-        expect((await ok('clusters start shop')).stdout).toContain('3 of 3 nodes up');
+        expect((await ok('clusters start shop')).stdout).toContain('3 of 3 members respond');
         expect(peerPortsIn(folder).filter((one) => old.includes(one))).toHaveLength(keptCount);
         expect(await mode()).toBe('seeded');
         await ok('clusters stop shop');

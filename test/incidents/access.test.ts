@@ -99,7 +99,7 @@ describe.skipIf(ETCD_3_7 === undefined)('limited access', inFull, () => {
     const scene = await Scene.start();
     await Promise.all(scene.followers.map((member) => member.kill()));
     const status = await raftdeckJson('clusters', 'status', '--endpoints', scene.endpoints.join());
-    expect(status).toMatchObject({ code: 0, health: 'noQuorum' });
+    expect(status).toMatchObject({ code: 1, health: 'noQuorum' });
     expect(status.findings[0]).toMatchObject({ id: 'no-quorum', member: null });
   });
 });

@@ -73,7 +73,11 @@ export function addTimeouts(command: Command): Command {
   const help = 'fail if the command takes longer, as in 5s or 1m30s';
   return command
     .option('--command-timeout <duration>', help, durationMs)
-    .addOption(new Option('--dial-timeout <duration>').argParser(durationMs).hideHelp());
+    .option(
+      '--dial-timeout <duration>',
+      'wait this long for a server that is starting',
+      durationMs,
+    );
 }
 
 /** Parses a positive Go duration into whole milliseconds. */

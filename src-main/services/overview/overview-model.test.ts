@@ -166,12 +166,13 @@ describe('availabilityOf', () => {
     expect(availabilityOf(REMOTE, members, null, service)).toBe('unreachable');
   });
 
-  it('returns unreachable if only a learner responds, because it serves no reads', () => {
+  it('returns unreachable and names no leader if only a learner responds', () => {
     const [member] = cluster({ leader: 2n }).map((m) => ({ ...m, process: null, isLearner: true }));
     const status = { ...StatusResponse.create(), leader: 2n, isLearner: true };
     const members = [{ ...(member as MemberFacts), status }];
     const service = { isServed: null, noLeaderForMs: 0 };
-    expect(availabilityOf(REMOTE, members, findLeader(members), service)).toBe('unreachable');
+    expect(findLeader(members)).toBeNull();
+    expect(availabilityOf(REMOTE, members, null, service)).toBe('unreachable');
   });
 
   it('returns unreachable if no remote member responds', () => {

@@ -60,12 +60,13 @@ export function isAlive(member: MemberFacts): boolean {
 /**
  * Returns the member that reports itself as leader in the highest term. A leader that does not respond still counts
  * while a quorum may follow it and it is not known to be down, so that a busy or unroutable leader does not look lost.
+ * A learner is no evidence: it has no vote, and keeps naming its last leader because it never campaigns.
  */
 export function findLeader(members: readonly MemberFacts[]): Leadership | null {
   let found: Leadership | null = null;
   const followers = new Map<string, { count: number; term: number }>();
   for (const { name, status, memberId } of members) {
-    if (status === null || status.leader === 0n) continue;
+    if (status === null || status.leader === 0n || status.isLearner) continue;
     const leader = idToHex(status.leader);
     const term = status.raftTerm;
     if (leader === memberId && term > (found?.term ?? -1)) found = { name, memberId, term };

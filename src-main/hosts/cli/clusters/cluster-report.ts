@@ -7,13 +7,16 @@ import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import { checksText, diagnosisJson, findingsText } from '../doctor/diagnosis-report.ts';
 import { environmentLines } from '../environment.ts';
 import { table } from '../output/table.ts';
+import { errorLines, healthOf, reportedHealth, tlsNote } from '../status/health.ts';
 import type { Route } from '../target/route.ts';
 import { clientHostJson, clientHostLines, exposureNote } from './client-host.ts';
 import { isLockedOut, runningEndpoints } from './cluster-state.ts';
 
 export function listJson(overviews: readonly ClusterOverview[]) {
-  return overviews.map(({ cluster, leader }) => {
-    const { id, name, health, nodeCount, upCount, endpoints, readOnly } = cluster;
+  return overviews.map((overview) => {
+    const { cluster, leader } = overview;
+    const health = reportedHealth(overview);
+    const { id, name, nodeCount, upCount, endpoints, readOnly } = cluster;
     const { kind, via = null, skipsTlsVerification } = cluster;
     const { test, isLeaseExpiryPaused } = cluster;
     const connection = {
@@ -29,19 +32,21 @@ export function listJson(overviews: readonly ClusterOverview[]) {
 }
 
 export function listTable(overviews: readonly ClusterOverview[]): string {
-  return table([
-    ['CLUSTER', 'HEALTH', 'NODES', 'LEADER', 'CLIENTS'],
-    ...overviews.map(({ cluster, leader }) => [
-      title(cluster),
-      healthText(cluster) + pauseNote(cluster),
-      upText(cluster),
-      leader ?? '-',
-      cluster.endpoints.join(',') +
-        (cluster.via ? ` via ${cluster.via}` : '') +
-        tlsNote(cluster) +
-        exposureNote(cluster),
-    ]),
-  ]);
+  return table([['CLUSTER', 'HEALTH', 'NODES', 'LEADER', 'CLIENTS'], ...overviews.map(listRow)]);
+}
+
+function listRow(overview: ClusterOverview): string[] {
+  const { cluster, leader } = overview;
+  return [
+    title(cluster),
+    healthText(overview) + (cluster.isLeaseExpiryPaused ? ', lease expiry paused' : ''),
+    upText(cluster),
+    leader ?? '-',
+    cluster.endpoints.join(',') +
+      (cluster.via ? ` via ${cluster.via}` : '') +
+      tlsNote(cluster) +
+      exposureNote(cluster),
+  ];
 }
 
 export function statusJson(overview: ClusterOverview, route: Route) {
@@ -64,13 +69,8 @@ function nodeJson({ name, role, process, clientUrl, peerUrl, version, error }: N
 }
 
 export function statusTable(overview: ClusterOverview, route: Route): string {
-  const { cluster, nodes, leader, term } = overview;
+  const { cluster, nodes } = overview;
   const environment = environmentLines(runningEndpoints(overview), cluster.certificates);
-  const isUnknown = cluster.isLeaderUnknown || ['healthy', 'unreachable'].includes(cluster.health);
-  const absence = isUnknown ? 'leader unknown' : 'no leader';
-  const lead = leader === null ? absence : `leader ${leader}, term ${term}`;
-  const withoutRaft = cluster.server === 'kine' ? 'kine (read-only)' : 'on one database';
-  const rule = cluster.store === 'database' || can(cluster, 'database') ? withoutRaft : lead;
   const rows = nodes.map((node) => [
     node.name,
     node.role,
@@ -79,14 +79,28 @@ export function statusTable(overview: ClusterOverview, route: Route): string {
     node.clientUrl,
     noteOf(node),
   ]);
-  const checks = overview.diagnosis.checks.length === 0 ? '' : `; ${checksText(overview)}`;
   return [
-    `${title(cluster)}${tlsNote(cluster)}: ${healthText(cluster)}, ${upText(cluster, 'nodes ')}, ${rule}${pauseNote(cluster)}${exposureNote(cluster)}${checks}\n\n`,
+    `${healthOf(overview).sentence}\n${detailsText(overview)}\n`,
     table([['NODE', 'ROLE', 'PROCESS', 'PID', 'CLIENTS', ''], ...rows], '  '),
-    ...clientHostLines(cluster).map((line) => `${line}\n`),
+    ...[...errorLines(overview), ...clientHostLines(cluster)].map((line) => `${line}\n`),
     findingsText(overview, route),
     cluster.upCount === 0 || !can(cluster, 'processes') ? '' : `\n${environment.join('\n')}\n`,
   ].join('');
+}
+
+/** Returns a line with the facts that the sentence on health leaves out. */
+function detailsText(overview: ClusterOverview): string {
+  const { cluster, leader, term, diagnosis } = overview;
+  const details = [
+    cluster.kind === 'local' && cluster.id !== cluster.name && `id ${cluster.id}`,
+    leader !== null && term !== null && `term ${term}`,
+    cluster.server === 'kine' && 'kine (read-only)',
+    can(cluster, 'database') && 'on one database',
+    cluster.isLeaseExpiryPaused && 'lease expiry paused',
+    diagnosis.checks.length > 0 && checksText(overview),
+  ];
+  const line = `${details.filter(Boolean).join(', ')}${exposureNote(cluster)}`.trim();
+  return line === '' ? '' : `  ${line}\n`;
 }
 
 function noteOf({ process, reach, isWorking, isStale }: NodeView): string {
@@ -100,31 +114,25 @@ function noteOf({ process, reach, isWorking, isStale }: NodeView): string {
   return reach === 'answers' && isWorking === false ? 'makes no progress' : '';
 }
 
-function healthText(cluster: ClusterSummary): string {
-  const { health, isLeaderUnknown } = cluster;
-  if (isLockedOut(cluster)) return 'unreachable without a login';
-  return health === 'noQuorum' && isLeaderUnknown ? 'not responding' : HEALTH_LABELS[health];
+function healthText(overview: ClusterOverview): string {
+  const { cluster } = overview;
+  if (isLockedOut(cluster)) return 'unknown without a login';
+  const health = reportedHealth(overview);
+  return health === 'noQuorum' && cluster.isLeaderUnknown
+    ? 'not responding'
+    : HEALTH_LABELS[health];
 }
 
 /** A member that cannot be reached from here is not reported as down. */
-function upText({ upCount, nodeCount, unseenCount }: ClusterSummary, what = ''): string {
-  const some = `${upCount} of ${nodeCount} ${what}`;
-  return unseenCount === 0 ? `${some}up` : `${some}seen`;
-}
-
-function pauseNote({ isLeaseExpiryPaused }: ClusterSummary): string {
-  return isLeaseExpiryPaused ? ', lease expiry paused' : '';
-}
-
-export function tlsNote({ skipsTlsVerification }: ClusterSummary): string {
-  return skipsTlsVerification ? ' (TLS not verified)' : '';
+function upText({ upCount, nodeCount, unseenCount }: ClusterSummary): string {
+  return `${upCount} of ${nodeCount} ${unseenCount === 0 ? 'up' : 'seen'}`;
 }
 
 export function title({ id, name }: ClusterSummary): string {
   return name === id ? id : `${id} (${shownName(name)})`;
 }
 
-const HEALTH_LABELS: Record<ClusterSummary['health'], string> = {
+const HEALTH_LABELS: Record<ReturnType<typeof reportedHealth>, string> = {
   healthy: 'healthy',
   degraded: 'degraded',
   noQuorum: 'no quorum',
@@ -132,4 +140,5 @@ const HEALTH_LABELS: Record<ClusterSummary['health'], string> = {
   stopped: 'stopped',
   unreachable: 'unreachable',
   starting: 'starting',
+  unknown: 'unknown',
 };

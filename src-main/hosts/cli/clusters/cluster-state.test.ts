@@ -58,7 +58,7 @@ it('a start fails if the leader of its first overview is outdated', async () => 
 });
 
 it.each([
-  ['unreachable', true, 'unreachable without a login'],
+  ['unreachable', true, 'unknown without a login'],
   ['unreachable', undefined, 'unreachable'],
   ['stopped', true, 'stopped'],
 ])(

@@ -8,8 +8,8 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { shellQuote } from '../environment.ts';
+import { tlsNote } from '../status/health.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
-import { tlsNote } from './cluster-report.ts';
 
 /** Throws NotFound, InvalidArgument, Unsupported. */
 export async function findLocal(client: ContractClient, wanted: string): Promise<ClusterSummary> {

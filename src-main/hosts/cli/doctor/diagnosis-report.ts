@@ -1,6 +1,5 @@
 /** Formats a diagnosis for a terminal and as JSON. */
 
-import { shownName } from '#common/escapes.ts';
 import { areAlarmsHidden } from '#common/overview/alarms.ts';
 import {
   type CheckId,
@@ -12,8 +11,8 @@ import {
 } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
+import { healthOf } from '../status/health.ts';
 import type { Route } from '../target/route.ts';
-import { examinedText } from './examined.ts';
 import { commandLineFor, connectionNotes } from './plan-commands.ts';
 import { deploymentText, printable, stepsJson, stepsText } from './steps-report.ts';
 
@@ -58,21 +57,16 @@ export function checksText({ diagnosis }: ClusterOverview): string {
   return `${countChecksRun(diagnosis)} of ${diagnosis.checks.length} checks ran`;
 }
 
+/** Calls the cluster healthy only if its data and its alarms were examined too. */
 export function verdictText(overview: ClusterOverview): string {
-  const n = groupFindings(overview.diagnosis.findings.filter(isProblem)).length;
-  const verdict = n === 0 ? noProblemText(overview) : `${n} ${n === 1 ? 'problem' : 'problems'}`;
-  return `${shownName(overview.cluster.name)}: ${verdict}; ${examinedText(overview.diagnosis)}, ${checksText(overview)}\n`;
-}
-
-/** Calls the cluster healthy only if its data, its alarms and all its members were examined. */
-function noProblemText(overview: ClusterOverview): string {
   const unknown = [
     ...(isDataUnknown(overview) ? ['data not compared'] : []),
     ...(areAlarmsHidden(overview.nodes) ? ['alarms not read'] : []),
   ];
-  if (unknown.length > 0) return `no problem found, but ${unknown.join(' and ')}`;
-  const { examined = 0, total = null } = overview.diagnosis.members ?? {};
-  return examined === total ? 'healthy' : 'no problem found';
+  const n = groupFindings(overview.diagnosis.findings.filter(isProblem)).length;
+  const none = `No problem found${unknown.length === 0 ? '' : `, but ${unknown.join(' and ')}`}`;
+  const found = n === 0 ? none : `${n} ${n === 1 ? 'problem' : 'problems'} found`;
+  return `${healthOf(overview, unknown.length > 0).sentence}\n${found}; ${checksText(overview)}.\n`;
 }
 
 /** Returns whether a voter's data was not compared. etcd returns no hash for a learner. */

@@ -22,7 +22,7 @@ test('clusters status examines a cluster by its address, and counts the checks',
   const { code, stdout } = await raftdeck('clusters', 'status', '--endpoints', member.clientUrl);
   expect(code).toBe(0);
   expect(stdout).toMatch(
-    /: healthy, 1 of 1 nodes up, leader m0, term \d+; \d+ of \d+ checks ran\n/,
+    /^The cluster is healthy: 1 of 1 member responds, and m0 leads\.\n {2}term \d+, \d+ of \d+ checks ran\n/,
   );
 });
 
@@ -31,6 +31,12 @@ test('clusters status needs exactly one of a name and addresses', async () => {
   expect((await raftdeck('clusters', 'status', 'dev', '--endpoints', member.clientUrl)).code).toBe(
     2,
   );
+});
+
+test('clusters status exits with 1 and names the cause after --dial-timeout has passed', async () => {
+  const flags = ['--endpoints', await closedEndpoint(), '--dial-timeout', '1s'];
+  const { code, stdout } = await raftdeck('clusters', 'status', ...flags);
+  expect([code, stdout]).toEqual([1, expect.stringMatching(/cannot be reached.*refused/s)]);
 });
 
 test('doctor exits with 2 and reports no finding if nothing responds', async () => {

@@ -8,7 +8,9 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { LagMeter } from '#services/diagnosis/collect/lag-meter.ts';
 import { listJson } from '../clusters/cluster-report.ts';
 import { EXIT_OK, type Output, printError } from '../output/output.ts';
+import { isSeenThroughLearners } from '../status/health.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { type Explained, explainFailedConnection } from '../target/failed-connection.ts';
 import { diagnosisJson, findingsText, skippedText, verdictText } from './diagnosis-report.ts';
 import { runUpgradeCheck } from './upgrade.ts';
 
@@ -40,7 +42,8 @@ export async function runDoctor(flags: DoctorFlags, output: Output): Promise<num
     return await withCluster(connection, output, async (target) => {
       if (flags.upgrade) return runUpgradeCheck(target, flags, output);
       const overview = await examine(target, flags, startedAtMs, output);
-      requireVerdict(overview, lag.totalMs > OVERLOADED_SHARE * (performance.now() - startedAtMs));
+      const isOverloaded = lag.totalMs > OVERLOADED_SHARE * (performance.now() - startedAtMs);
+      requireVerdict(await explainFailedConnection(target.client, overview), isOverloaded);
       const { metricsEndpoints } = flags;
       const route = { credentials: [], ...target.route, metricsEndpoints };
       if (flags.json) {
@@ -99,9 +102,10 @@ async function examine(
 
 /** Throws unless the cluster is healthy or a finding explains why it is not. */
 function requireVerdict(
-  { cluster, nodes, diagnosis }: ClusterOverview,
+  { overview, hint: connectionHint }: Explained,
   isOverloaded: boolean,
 ): void {
+  const { cluster, nodes, diagnosis } = overview;
   if (cluster.server === 'kine' && cluster.health === 'healthy') {
     const message = `${cluster.name} is kine, which serves reads but reports nothing that doctor can examine`;
     throw new CodedError<ContractErrorCode>('Unsupported', message, {
@@ -123,11 +127,12 @@ function requireVerdict(
   const error = nodes.find((node) => node.error !== null)?.error;
   if (cluster.health === 'unreachable' && error) {
     throw new CodedError<ContractErrorCode>('Unavailable', error, {
-      hint: 'check the address; if a member does not start, run: raftdeck doctor --log FILE',
+      hint:
+        connectionHint ??
+        'check the address; if a member does not start, run: raftdeck doctor --log FILE',
     });
   }
-  const isLearner = nodes.some((node) => node.isLearner && node.reach === 'answers');
-  if (cluster.health === 'unreachable' && isLearner) {
+  if (isSeenThroughLearners(overview)) {
     throw new CodedError<ContractErrorCode>('Unsupported', 'only a learner responds', {
       hint: 'use the address of a voting member',
     });

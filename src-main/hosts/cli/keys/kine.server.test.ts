@@ -203,7 +203,7 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
   it('reports no leader, quorum or reclaimable space', async () => {
     const status = await run(kine.url, 'clusters', 'status');
     const doctor = await run(kine.url, 'doctor');
-    expect(status.stdout).toMatch(/healthy.*kine \(read-only\)/);
+    expect(status.stdout).toMatch(/ responds: .*\n {2}kine \(read-only\)/);
     expect([doctor.code, doctor.stderr]).toEqual([2, expect.stringContaining('is kine')]);
     expect(status.stdout + doctor.stdout).not.toMatch(/leader|quorum|candidate|reclaim/i);
     const isUp = ({ cluster }: { cluster: { health: string; upCount: number } }) =>

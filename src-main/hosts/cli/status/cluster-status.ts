@@ -1,4 +1,4 @@
-/** Implements `raftdeck clusters status`. Unlike `raftdeck status`, it exits with 0 whatever the health is. */
+/** Implements `raftdeck clusters status`. */
 import { errorMessage } from '#base/errors.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
@@ -6,16 +6,19 @@ import { examined } from '../clusters/cluster-state.ts';
 import { type CommonOptions, printStatus } from '../clusters/clusters.ts';
 import { findCluster, sharedNameWarning } from '../clusters/find-cluster.ts';
 import { withSharedFolder } from '../data-folder.ts';
-import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import type { CredentialFlags } from '../target/credentials.ts';
+import { type Explained, explainFailedConnection } from '../target/failed-connection.ts';
 import type { Route } from '../target/route.ts';
+import { waitForServer } from '../target/server-start.ts';
+import { failsHealthCheck } from './health.ts';
 
 export interface StatusOptions extends CommonOptions, CredentialFlags {
   endpoints?: string;
+  dialTimeout?: number;
 }
 
-interface Examined {
-  overview: ClusterOverview;
+interface Examined extends Explained {
   route?: Route | undefined;
 }
 
@@ -30,11 +33,12 @@ export async function showClusterStatus(
   }
   const { user, cert, cacert, insecureSkipTlsVerify } = options;
   const hasOwnAccess = [user, cert, cacert, insecureSkipTlsVerify].some(Boolean);
-  const { overview, route } = await (cluster === undefined || hasOwnAccess
+  const { overview, route, hint } = await (cluster === undefined || hasOwnAccess
     ? withCredentials(cluster, options, output)
     : withSavedConnection(cluster, options, output));
   printStatus(overview, options, output, route);
-  return EXIT_OK;
+  if (hint !== undefined) output.err(`hint: ${hint}\n`);
+  return failsHealthCheck(overview) ? EXIT_FAILURE : EXIT_OK;
 }
 
 async function withCredentials(
@@ -45,7 +49,7 @@ async function withCredentials(
   const { withCluster } = await import('../target/cluster.ts');
   const flags = cluster === undefined ? options : { ...options, cluster };
   return withCluster(flags, output, async ({ client, clusterId, route }) => ({
-    overview: await examineNamed(client, clusterId, output),
+    ...(await examineNamed(client, clusterId, output)),
     route,
   }));
 }
@@ -59,16 +63,18 @@ async function withSavedConnection(
   options: StatusOptions,
   output: Output,
 ): Promise<Examined> {
-  const saved = await withSharedFolder(options, (client) => examineNamed(client, cluster, output));
-  const { id, needsLogin, refusedUser, areAlarmsHidden } = saved.cluster;
+  const saved = await withSharedFolder(options, (client) =>
+    examineNamed(client, cluster, output, options.dialTimeout),
+  );
+  const { id, needsLogin, refusedUser, areAlarmsHidden } = saved.overview.cluster;
   const lacksLogin = needsLogin || refusedUser !== undefined || areAlarmsHidden;
-  if (!process.env.ETCDCTL_USER || !lacksLogin) return { overview: saved };
+  if (!process.env.ETCDCTL_USER || !lacksLogin) return saved;
   try {
     const { overview, route } = await withCredentials(id, options, output);
-    return { overview: withSavedIdentity(overview, saved), route };
+    return { overview: withSavedIdentity(overview, saved.overview), route };
   } catch (error) {
     output.err(`Warning: cannot log in as ETCDCTL_USER: ${errorMessage(error)}.\n`);
-    return { overview: saved };
+    return saved;
   }
 }
 
@@ -76,11 +82,16 @@ async function examineNamed(
   client: ContractClient,
   wanted: string,
   output: Output,
-): Promise<ClusterOverview> {
+  dialTimeoutMs?: number,
+): Promise<Explained> {
   const clusters = await client.call('clusters.list', {});
   const warning = sharedNameWarning(clusters, wanted, client);
   if (warning !== '') output.err(warning);
-  return examined(client, findCluster(clusters, wanted));
+  const cluster = findCluster(clusters, wanted);
+  if (dialTimeoutMs !== undefined) {
+    await waitForServer(client, cluster.id, performance.now() + dialTimeoutMs);
+  }
+  return explainFailedConnection(client, await examined(client, cluster));
 }
 
 /** Another login uses a separate connection, which knows neither the saved cluster nor its processes. */

@@ -1,10 +1,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
-import { addLearner, TestCluster } from '#test/support/cluster.ts';
+import { addLearner, removeDir, startMember, TestCluster, tempDir } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { MutualTls } from '#test/support/mutual-tls.ts';
 import { raftdeck, type Variables } from '../testing/shell.ts';
@@ -13,7 +14,7 @@ const ROOT = { ETCDCTL_USER: 'root:secret' };
 /** A busy machine must not turn a member that responds into an unknown one. */
 const PATIENT = ['--dial-timeout', '20s'];
 
-async function openScene(count: number, flags: string[] = []) {
+async function prepareScene(count: number, flags: string[] = []) {
   const dir = await mkdtemp(join(tmpdir(), 'raftdeck-status-'));
   const all = ['--bcrypt-cost', '4', ...flags];
   const cluster = await TestCluster.prepare({ engine: 'etcd', count, flags: all });
@@ -24,11 +25,16 @@ async function openScene(count: number, flags: string[] = []) {
   const tls = new MutualTls(dir);
   const urls: string[] = [];
   for (const member of cluster.members) urls.push(await tls.addListener(member));
-  await cluster.start();
-  const leader = await cluster.leader();
-  const ctl = (...args: string[]) => etcdctl('--endpoints', leader.address, ...args);
   const run = (args: string[], env: Variables = {}) => raftdeck(join(dir, 'data'), args, env);
-  return { cluster, leader, urls, certificates: tls.client('nobody').flags, ctl, run };
+  return { cluster, urls, certificates: tls.client('nobody').flags, run };
+}
+
+async function openScene(count: number, flags: string[] = []) {
+  const scene = await prepareScene(count, flags);
+  await scene.cluster.start();
+  const leader = await scene.cluster.leader();
+  const ctl = (...args: string[]) => etcdctl('--endpoints', leader.address, ...args);
+  return { ...scene, leader, ctl };
 }
 
 describe.runIf(hasEtcd)('raftdeck status', inFull, () => {
@@ -55,6 +61,8 @@ describe.runIf(hasEtcd)('raftdeck status', inFull, () => {
     expect(await status('--user', 'somebody:word')).toMatchObject({ code: 0 });
     const rejected = { code: 1, stdout: expect.stringContaining('without a valid login') };
     expect(await status('--user', 'root:wrong')).toMatchObject(rejected);
+    const lockedOut = JSON.parse((await status('--user', 'root:wrong', '--json')).stdout);
+    expect(lockedOut).toMatchObject({ health: 'unknown', servesWrites: null });
 
     const [first, second] = cluster.others(leader);
     await first?.kill();
@@ -98,19 +106,94 @@ describe.runIf(hasEtcd)('raftdeck status', inFull, () => {
     expect(code).toBe(1);
   }, 120_000);
 
-  it('does not take the address of a learner for an outage', async () => {
+  it('gives no verdict and names no leader through a learner', async () => {
     const { cluster, ctl, run } = await openScene(1);
     const learner = await addLearner(cluster.members);
     onTestFinished(() => learner.dispose());
-    for (const { clientUrl } of [cluster.at(0), learner]) {
-      const { code, stdout } = await run(['status', '--endpoints', clientUrl, ...PATIENT]);
-      expect([code, stdout]).toEqual([0, expect.stringMatching(/ learner +127/)]);
-    }
+    const status = (url: string, ...more: string[]) =>
+      run(['status', '--endpoints', url, ...PATIENT, ...more]);
+    const listed = { code: 0, stdout: expect.stringMatching(/ learner +127/) };
+    expect(await status(cluster.at(0).clientUrl)).toMatchObject(listed);
+    const alone = await status(learner.clientUrl, '--json');
+    const noVerdict = { health: 'unknown', leader: null, servesWrites: null };
+    expect([alone.code, JSON.parse(alone.stdout)]).toMatchObject([1, noVerdict]);
     enableAuth(ctl);
     const refused = await run(['status', '--endpoints', learner.clientUrl, '--json'], ROOT);
     const unknown = { servesWrites: null, members: [{ role: 'learner' }] };
     expect([refused.code, JSON.parse(refused.stdout)]).toMatchObject([1, unknown]);
   }, 120_000);
+
+  it('exits with 1 through a learner whose only voter is dead', async () => {
+    const { cluster, run } = await openScene(1);
+    const learner = await addLearner(cluster.members);
+    onTestFinished(() => learner.dispose());
+    await cluster.kill();
+    const { code, stdout } = await run(['status', '--endpoints', learner.clientUrl, ...PATIENT]);
+    expect([code, stdout]).toEqual([1, expect.stringContaining('through a learner')]);
+    expect(stdout).not.toContain('leads');
+  }, 120_000);
+
+  it('finishes the checks of a healthy cluster, and prints the sentence of clusters status and doctor', async () => {
+    // An old etcd would have findings of its own.
+    const member = await startMember('raftdeck');
+    const dir = tempDir();
+    onTestFinished(async () => {
+      await member.dispose();
+      removeDir(dir);
+    });
+    const run = (args: string[]) => raftdeck(dir, args);
+    const at = ['--endpoints', member.clientUrl];
+    const { stdout } = await run(['status', ...at, '--json']);
+    expect(JSON.parse(stdout).health).toBe('healthy');
+    for (const command of [['status'], ['clusters', 'status'], ['doctor']]) {
+      const [sentence] = (await run([...command, ...at])).stdout.split('\n');
+      expect(sentence).toBe(
+        `The cluster is healthy: 1 of 1 member responds, and ${member.name} leads.`,
+      );
+    }
+  }, 120_000);
+
+  it('names a missing client certificate as the other commands do, without waiting', async () => {
+    const { urls, certificates, run } = await openScene(1);
+    const ca = certificates.slice(0, 2);
+    const flags = ['--endpoints', urls.join(), ...ca, '--dial-timeout', '10m'];
+    for (const command of [['status'], ['clusters', 'status'], ['doctor'], ['keys', 'get', '/a']]) {
+      const { code, stdout, stderr } = await run([...command, ...flags]);
+      expect(code).not.toBe(0);
+      expect(stdout + stderr).toMatch(/requires a client certificate.*--cert FILE --key FILE/s);
+    }
+  }, 120_000);
+
+  it('exits with 1 with --all-members until a killed member is back', async () => {
+    const { cluster, leader, run } = await openScene(3);
+    const [follower] = cluster.others(leader);
+    const urls = cluster.members.map(({ clientUrl }) => clientUrl).join();
+    const status = (...more: string[]) => run(['status', '--endpoints', urls, ...more]);
+    await follower?.kill();
+    expect((await status(...PATIENT)).code).toBe(0);
+    const missing = { code: 1, stderr: expect.stringContaining(`serving: ${follower?.name}\n`) };
+    expect(await status('--all-members')).toMatchObject(missing);
+    const waiting = status('--all-members', '--dial-timeout', '60s');
+    await follower?.start();
+    expect(await waiting).toMatchObject({ code: 0, stdout: expect.stringContaining('3 of 3') });
+  }, 120_000);
+
+  it.each([[['status']], [['keys', 'put', '/a', '1']]])(
+    '%j waits for a server that starts within --dial-timeout',
+    async (command) => {
+      const { cluster, run } = await prepareScene(1);
+      const args = [...command, '--endpoints', cluster.at(0).clientUrl];
+      const startedAtMs = performance.now();
+      expect((await run(args)).code).toBe(1);
+      const failsWithinMs = performance.now() - startedAtMs;
+      const waiting = run([...args, '--dial-timeout', '90s']);
+      // The server starts only after a command that does not wait would have failed.
+      expect(await Promise.race([waiting, setTimeout(2 * failsWithinMs, 'waits')])).toBe('waits');
+      await cluster.start();
+      expect(await waiting).toMatchObject({ code: 0 });
+    },
+    120_000,
+  );
 
   it('uses ETCDCTL_USER for a saved connection, as clusters status does', async () => {
     const { cluster, leader, ctl, run } = await openScene(1);
@@ -121,12 +204,12 @@ describe.runIf(hasEtcd)('raftdeck status', inFull, () => {
     expect(JSON.parse(old.stdout)).toMatchObject({ id: saved.id, leader: leader.name });
     expect((await run(['status', 'prod', ...PATIENT], ROOT)).stdout).toMatch(/^prod .* leads\./);
     const wrong = await run(['clusters', 'status', 'prod'], { ETCDCTL_USER: 'other:cluster' });
-    expect(wrong).toMatchObject({ code: 0, stderr: expect.stringContaining('cannot log in') });
+    expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot log in') });
 
     await cluster.kill();
-    expect((await run(['clusters', 'status', 'prod'], ROOT)).code).toBe(0);
     const unreachable = { code: 1, stdout: expect.stringMatching(/^prod cannot be reached\./) };
     expect(await run(['status', 'prod'], ROOT)).toMatchObject(unreachable);
+    expect(await run(['clusters', 'status', 'prod'], ROOT)).toMatchObject(unreachable);
     expect((await run(['members', 'list'], ROOT)).code).toBe(1);
   }, 120_000);
 });

@@ -2,18 +2,29 @@
 import { CodedError } from '#base/errors.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import type { ClusterOverview } from '#contract/overview/overview.ts';
+import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
 import { statusJson } from '../clusters/cluster-report.ts';
-import { examined, isLockedOut } from '../clusters/cluster-state.ts';
+import { examined, overviewWhere } from '../clusters/cluster-state.ts';
 import { findCluster } from '../clusters/find-cluster.ts';
 import { withSharedFolder } from '../data-folder.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';
 import { type ClusterFlags, withCluster } from '../target/cluster.ts';
+import { type Explained, explainFailedConnection } from '../target/failed-connection.ts';
 import { type Route, routeArguments } from '../target/route.ts';
-import { hasProblem, hasProvenQuorum, healthOf, problemLines } from './health.ts';
-import { isRefusingLearner, lacksLeader, memberJson, memberTable } from './member-rows.ts';
+import {
+  failsHealthCheck,
+  hasProblem,
+  hasProvenQuorum,
+  healthOf,
+  isSeenThroughLearners,
+  knowsMembers,
+  namesOf,
+  problemLines,
+  responds,
+} from './health.ts';
+import { lacksLeader, memberJson, memberTable } from './member-rows.ts';
 
 /** The same as the timeout of the first request to a member. */
 const DIAL_TIMEOUT_MS = 3_000;
@@ -24,10 +35,10 @@ const MIN_EXAMINATION_MS = 800;
 
 export interface StatusFlags extends ClusterFlags {
   json?: true;
+  allMembers?: true;
 }
 
-interface Examined {
-  overview: ClusterOverview;
+interface Examined extends Explained {
   route: Route;
 }
 
@@ -40,7 +51,7 @@ export async function showStatus(
     throw new UsageError('the cluster was given twice', 'omit the name, --cluster or --endpoints');
   }
   const named = cluster === undefined ? flags : { ...flags, cluster };
-  const { overview, route } = await examine(named, output);
+  const { overview, route, hint } = await examine(named, output);
   const { sentence, servesWrites, alarms } = healthOf(overview);
   if (flags.json) {
     const members = overview.nodes.map((node) => memberJson(node, overview));
@@ -49,11 +60,11 @@ export async function showStatus(
   } else {
     const problems = problemLines(overview).map((line) => `${line}\n`);
     output.out(`${sentence}\n\n${memberTable(overview)}\n${problems.join('')}`);
-    output.err(nextStep(overview, route));
+    output.err(hint === undefined ? nextStep(overview, route) : `hint: ${hint}\n`);
   }
-  // Without a login nothing was examined, which a monitoring script must notice.
-  const lacksLogin = isLockedOut(overview.cluster) || overview.nodes.every(isRefusingLearner);
-  return servesWrites === false || lacksLogin ? EXIT_FAILURE : EXIT_OK;
+  if (failsHealthCheck(overview)) return EXIT_FAILURE;
+  if (flags.allMembers) requireAllMembers(overview);
+  return EXIT_OK;
 }
 
 /** Succeeds whatever the health is, but throws if the list may lack members. */
@@ -62,7 +73,7 @@ export async function listMembers(flags: StatusFlags, output: Output): Promise<n
   const { cluster, nodes } = overview;
   const lines = nodes.map((node) => `${JSON.stringify(memberJson(node, overview))}\n`);
   output.out(flags.json ? lines.join('') : memberTable(overview));
-  if (cluster.isMemberListKnown || cluster.kind === 'local') return EXIT_OK;
+  if (knowsMembers(cluster)) return EXIT_OK;
   const message = 'the cluster did not list its members, so these rows are only its addresses';
   const hint = `to see why, run: ${suggest(['status'], routeArguments(route))}`;
   throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
@@ -73,10 +84,22 @@ async function examine(flags: StatusFlags, output: Output): Promise<Examined> {
   const deadlineMs = performance.now() + timeoutMs - START_AND_EXIT_MS;
   const examineIn = async (client: ContractClient, clusterId: string) => {
     const cluster = findCluster(await client.call('clusters.list', {}), clusterId);
-    const leftMs = Math.max(MIN_EXAMINATION_MS, Math.round(deadlineMs - performance.now()));
-    const overview = await examined(client, cluster, leftMs);
+    const leftMs = () => Math.max(MIN_EXAMINATION_MS, Math.round(deadlineMs - performance.now()));
+    if (flags.allMembers && flags.dialTimeout !== undefined) {
+      const isOver = (now: ClusterOverview) =>
+        now.cluster.health === 'stopped' ||
+        (knowsMembers(now.cluster) && missingMembers(now).length === 0);
+      await overviewWhere(client, clusterId, leftMs(), isOver);
+    }
+    let overview = await examined(client, cluster, leftMs());
     // A slow connection or a busy machine must not be reported as an outage.
-    return isOutageInDoubt(overview) ? examined(client, cluster, timeoutMs) : overview;
+    const isLate = ({ role }: NodeView) => role === 'unknown';
+    if (isOutageInDoubt(overview) || (flags.allMembers && missingMembers(overview).some(isLate))) {
+      overview = await examined(client, cluster, timeoutMs);
+    }
+    // No member hangs, so the remaining checks need no deadline.
+    if (lacksOnlyChecks(overview)) overview = await examined(client, cluster);
+    return explainFailedConnection(client, overview);
   };
   let savedId: string | undefined;
   const onSaved = ({ id }: ClusterSummary): void => {
@@ -86,7 +109,7 @@ async function examine(flags: StatusFlags, output: Output): Promise<Examined> {
   const rules = { dryRun: true, mayConflict: true, skipsLoginTest: true, onSaved } as const;
   try {
     return await withCluster({ ...flags, ...rules }, output, async (target) => ({
-      overview: await examineIn(target.client, target.clusterId),
+      ...(await examineIn(target.client, target.clusterId)),
       route: target.route ?? { credentials: [], endpoints: flags.endpoints },
     }));
   } catch (error) {
@@ -94,8 +117,8 @@ async function examine(flags: StatusFlags, output: Output): Promise<Examined> {
     const cluster = savedId;
     const isDown = error instanceof CodedError && error.code === 'Unavailable';
     if (cluster === undefined || !isDown) throw error;
-    const overview = await withSharedFolder(flags, (client) => examineIn(client, cluster));
-    return { overview, route: { cluster, dataDir: flags.dataDir, credentials: [] } };
+    const explained = await withSharedFolder(flags, (client) => examineIn(client, cluster));
+    return { ...explained, route: { cluster, dataDir: flags.dataDir, credentials: [] } };
   }
 }
 
@@ -109,17 +132,41 @@ function isOutageInDoubt(overview: ClusterOverview): boolean {
   return cluster.health === 'unreachable' && isWaiting;
 }
 
+/** Returns whether everything works, but the checks have not finished, as on a busy machine. */
+function lacksOnlyChecks(overview: ClusterOverview): boolean {
+  const { health } = overview.cluster;
+  if (health !== 'starting' && health !== 'degraded') return false;
+  return overview.nodes.every(responds) && hasProvenQuorum(overview) && !hasProblem(overview);
+}
+
+/** Returns the members that do not respond, have no leader or make no progress. */
+function missingMembers({ nodes }: ClusterOverview): NodeView[] {
+  const isMissing = (node: NodeView) =>
+    !responds(node) || lacksLeader(node) || node.isWorking === false;
+  return nodes.filter((node) => !node.isStale && isMissing(node));
+}
+
+function requireAllMembers(overview: ClusterOverview): void {
+  const missing = missingMembers(overview);
+  if (missing.length > 0) {
+    const message = `not every member is serving: ${namesOf(missing)}`;
+    const hint = 'to wait for a member that is starting, add or raise --dial-timeout';
+    throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+  }
+  if (knowsMembers(overview.cluster)) return;
+  const message = 'the cluster did not list its members, so some may be down';
+  const hint = "use a member's own address instead of a proxy, and a user who may list the members";
+  throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+}
+
 function nextStep(overview: ClusterOverview, route: Route): string {
-  const { cluster, nodes } = overview;
-  const { id, health, needsLogin } = cluster;
-  if (nodes.every(isRefusingLearner)) return 'Use the address of a voting member.\n';
+  const { id, health, needsLogin } = overview.cluster;
+  if (isSeenThroughLearners(overview)) return 'Use the address of a voting member.\n';
   if (health === 'stopped') {
     const again = routeArguments({ dataDir: route.dataDir, credentials: [] });
     return `To start it, run: ${suggest(['clusters', 'start', id], again)}\n`;
   }
   if (needsLogin) return 'Give a valid login in --user, or in ETCDCTL_USER and ETCDCTL_PASSWORD.\n';
-  // On a busy machine, the examination of a healthy cluster may be incomplete.
-  const isComplete = cluster.upCount === cluster.nodeCount && hasProvenQuorum(overview);
-  if (health === 'healthy' || (isComplete && !hasProblem(overview))) return '';
+  if (health === 'healthy' || lacksOnlyChecks(overview)) return '';
   return `For the causes and the next steps, run: ${suggest(['doctor'], routeArguments(route))}\n`;
 }

@@ -31,6 +31,7 @@ import { type Route, routeArguments } from './route.ts';
 import { separateAccess } from './saved-access.ts';
 import { isAnySaved } from './saved-addresses.ts';
 import { clusterAt, onlyCluster } from './saved-clusters.ts';
+import { waitForServer } from './server-start.ts';
 import { type SnapshotFlags, withSnapshot } from './snapshot.ts';
 import { type StoreFlags, storeAccess, storeCredentials } from './store.ts';
 
@@ -90,6 +91,8 @@ interface Command<T> {
   flags: ClusterFlags;
   output: Output;
   work: (target: Target) => Promise<T>;
+  /** When the wait for a server ends, on the clock of `performance.now()`. Undefined without --dial-timeout. */
+  dialDeadlineMs: number | undefined;
 }
 
 /** The rest of a command. It runs after the client of the data folder is closed. */
@@ -106,7 +109,8 @@ export async function withCluster<T>(
   if (given.snapshot !== undefined) return withSnapshot(given.snapshot, given, output, work);
   const flags = { ...given, ...(await promptedPassword(given, given.env ?? process.env, output)) };
   flags.deadlines = deadlinesOf(flags);
-  const command = { flags, output, work };
+  const dialDeadlineMs = flags.dialTimeout && performance.now() + flags.dialTimeout;
+  const command = { flags, output, work, dialDeadlineMs };
   if (flags.endpoints !== undefined && productOf(flags.endpoints) !== undefined) {
     const access = storeAccess(flags.endpoints, flags);
     // A store cannot be written, so it has no operations to keep.
@@ -202,6 +206,9 @@ async function onSaved<T>(
     ...credentialRoute(flags, given),
   };
   const again = routeArguments(route);
+  // The test of a given login needs the server.
+  if (given.user !== undefined && !flags.skipsLoginTest)
+    await dial({ client, clusterId: id, product }, command);
   const request = { client, given, isOwn, output, usesOperations: flags.keeps === true };
   const access = await separateAccess({
     ...request,
@@ -253,7 +260,16 @@ function onOwnConnection<T>(
   );
 }
 
-async function workAndReport<T>(target: Target, { work, output, flags }: Command<T>): Promise<T> {
+async function dial<T>(
+  { client, clusterId, product }: Pick<Target, 'client' | 'clusterId' | 'product'>,
+  { dialDeadlineMs }: Command<T>,
+): Promise<void> {
+  if (dialDeadlineMs === undefined || product !== undefined) return;
+  await waitForServer(client, clusterId, dialDeadlineMs);
+}
+
+async function workAndReport<T>(target: Target, command: Command<T>): Promise<T> {
+  const { work, output, flags } = command;
   // A notice that cannot be fetched must not change the outcome of the command.
   const report = async () => {
     if (flags.reportsIdentity) return;
@@ -273,6 +289,7 @@ async function workAndReport<T>(target: Target, { work, output, flags }: Command
     throw target.product ? error : await explainDenial(error, target, flags.isScan === true);
   };
   try {
+    await dial(target, command);
     if (target.product) await prepareStore(target);
     const result = await work({ ...target, deadlines: flags.deadlines });
     // A command may have taken the failed requests for a problem of the cluster.

@@ -187,7 +187,7 @@ function isSameTls({ tls, endpoints }: ClusterSummary, given: Credentials): bool
 }
 
 /** A given CA turns verification on, because it would have no effect otherwise. */
-function skipsVerification({ skipVerify, ca }: Credentials, saved: boolean): boolean {
+function skipsVerification({ skipVerify, ca }: Partial<Credentials>, saved: boolean): boolean {
   return skipVerify ?? (ca === undefined && saved);
 }
 
@@ -195,7 +195,7 @@ function skipsVerification({ skipVerify, ca }: Credentials, saved: boolean): boo
 export async function mergedAccess(
   client: ContractClient,
   cluster: ClusterSummary,
-  given: Credentials,
+  given: Partial<Credentials>,
 ): Promise<AccessInput> {
   const { id: clusterId, kind, endpoints, tls, certificates } = cluster;
   const profile: Partial<ProfileView> =

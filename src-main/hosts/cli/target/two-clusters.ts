@@ -46,10 +46,11 @@ export function withBothClusters<T>(
     confirm,
     distinctFrom,
     dryRun,
+    dialTimeout,
   } = flags;
   const env = flags.toUser ? { ETCDCTL_PASSWORD: process.env.RAFTDECK_TO_PASSWORD } : {};
   const second: ClusterFlags = {
-    ...defined({ cluster, endpoints, dataDir, confirm, distinctFrom, dryRun }),
+    ...defined({ cluster, endpoints, dataDir, confirm, distinctFrom, dryRun, dialTimeout }),
     ...credentialsOf(flags),
     env,
     keeps,

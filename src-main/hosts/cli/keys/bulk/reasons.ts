@@ -1,7 +1,7 @@
 /** Explains connection failures whose TLS error is unhelpful, and names the flag that fixes them. */
 
 import { CodedError } from '#base/errors.ts';
-import type { AccessInput, EndpointProblem } from '#contract/clusters/profiles.ts';
+import type { AccessInput, EndpointProblem, EndpointTest } from '#contract/clusters/profiles.ts';
 import { productOf } from '#contract/clusters/store-address.ts';
 import { CallError, type ContractClient } from '#hosts/control/client.ts';
 import { ExplainedDenial } from '../denial-hint.ts';
@@ -34,6 +34,18 @@ export function flagHint(problem: EndpointProblem | null): string | undefined {
   return problem === null ? undefined : REASONS[problem]?.[1];
 }
 
+/** Describes a failed test of an endpoint, if its cause is a TLS setting. */
+export function tlsMistakeOf({
+  endpoint,
+  problem,
+  error,
+}: EndpointTest): { message: string; hint: string } | undefined {
+  const reason = problem === null ? undefined : REASONS[problem];
+  if (reason === undefined) return undefined;
+  const [cause, hint] = reason;
+  return { message: `${endpoint.replace(/^https?:\/\//, '')} ${cause}: ${error}`, hint };
+}
+
 /** Returns a more specific error if a probe of the endpoints finds one, and otherwise `error`. */
 export async function reasonOf(
   error: unknown,
@@ -49,13 +61,9 @@ export async function reasonOf(
   if (hint !== null) return new CodedError(error.code, error.message, { cause: error, hint });
   if (error.code !== 'Unavailable') return error;
   const tests = await client.call('clusters.testEndpoints', address).catch(() => []);
-  for (const { endpoint, problem, error: detail } of tests) {
-    const [message, hint] = (problem && REASONS[problem]) ?? [];
-    if (message === undefined || hint === undefined) continue;
-    const place = endpoint.replace(/^https?:\/\//, '');
-    return new CodedError(error.code, `${place} ${message}: ${detail}`, { cause: error, hint });
-  }
-  return error;
+  const mistake = tests.map(tlsMistakeOf).find(Boolean);
+  if (mistake === undefined) return error;
+  return new CodedError(error.code, mistake.message, { cause: error, hint: mistake.hint });
 }
 
 /** Returns a hint for errors whose fix on the command line differs from the fix in the app. */

@@ -24,6 +24,8 @@ export interface ClientView extends ClientRef {
   /** The IDs of the processes, if the entry stands for several brief runs of one program. */
   runs: string[];
   addresses: string[];
+  /** The nodes to which it is connected, sorted; empty once it has disconnected. */
+  nodes: string[];
   /** The user of its latest request; empty if it is anonymous or unknown. */
   user: string;
   /** The user agent. */

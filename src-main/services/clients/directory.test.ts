@@ -41,6 +41,27 @@ it("gives a lease's holder the name that is found after its report", async () =>
 });
 
 describe('the list of clients', () => {
+  it('names the nodes that each client uses, and follows a change of node', async () => {
+    const directory = new ClientDirectory(
+      async (observations) => observations.map(() => undefined),
+      () => 0,
+    );
+    const nodesAfter = async (byNode: Record<string, Caller[]>) => {
+      const reports = Object.entries(byNode).map(([node, connections]) => ({
+        ...ClientsResponse.create({ connections }),
+        node,
+        atMs: 0,
+      }));
+      await directory.update(reports);
+      return Object.fromEntries(directory.views(false).map(({ name, nodes }) => [name, nodes]));
+    };
+    const patroni = (port: number) => caller(`127.0.0.1:${port}`, 'patroni');
+    expect(
+      await nodesAfter({ n2: [caller('127.0.0.1:1')], n1: [caller('127.0.0.1:2'), patroni(3)] }),
+    ).toEqual({ [GO]: ['n1', 'n2'], patroni: ['n1'] });
+    expect(await nodesAfter({ n3: [patroni(4)] })).toEqual({ [GO]: [], patroni: ['n3'] });
+  });
+
   it('has one entry for each user agent and host where processes are unknown', async () => {
     const { report, entries } = setUp();
     await report(caller('127.0.0.1:1'), caller('::1:2'), caller('::ffff:172.17.0.2:3'));

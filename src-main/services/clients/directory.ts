@@ -72,6 +72,12 @@ interface Connection {
   wait?: Promise<unknown>;
 }
 
+/** The two ends of a client's open connections. */
+interface OpenConnections {
+  addresses: Set<string>;
+  nodes: Set<string>;
+}
+
 /** Groups the connections that the nodes report into clients. */
 export class ClientDirectory {
   readonly #findProcesses: FindProcesses;
@@ -190,20 +196,22 @@ export class ClientDirectory {
 
   /** `isLock` selects the locks among the keys that end in their lease's ID. */
   views(isRecording: boolean, isLock: (key: Buffer) => boolean = () => false): ClientView[] {
-    const addresses = this.#openAddresses();
+    const open = this.#openConnections();
     const holdings = this.#holdings();
     const listed = [...this.#clients.values()].filter(({ isFinal }) => isFinal);
     const views = listed.map((client): ClientView => {
       const { ref, caller } = client;
       const { watches, leases } = holdings.get(client) ?? noHoldings();
       const named = [caller, ...[...watches, ...leases].map((one) => one.caller)];
+      const connections = open.get(client);
       return {
         ...ref,
         runs: [],
-        addresses: [...(addresses.get(client) ?? [caller.address])],
+        addresses: [...(connections?.addresses ?? [caller.address])],
+        nodes: [...(connections?.nodes ?? [])].sort(),
         user: named.find((one) => one?.user)?.user ?? '',
         library: caller.userAgent,
-        isConnected: addresses.has(client),
+        isConnected: connections !== undefined,
         perSecond: isRecording ? this.#rateOf(client) : null,
         watches: watches.length,
         leases: leases.length,
@@ -265,7 +273,7 @@ export class ClientDirectory {
   }
 
   #markRuns(): void {
-    const connected = this.#openAddresses();
+    const connected = this.#openConnections();
     const holdings = this.#holdings();
     for (const client of this.#clients.values()) {
       const { ref } = client;
@@ -278,20 +286,25 @@ export class ClientDirectory {
     }
   }
 
-  #openAddresses(): Map<Client, Set<string>> {
+  #openConnections(): Map<Client, OpenConnections> {
     const open = new Set(
       this.#reports.flatMap(({ node, connections }) =>
         connections.map(({ address, userAgent }) => `${node}\n${address}\n${userAgent}`),
       ),
     );
-    const addresses = new Map<Client, Set<string>>();
+    const byClient = new Map<Client, OpenConnections>();
     for (const [key, { client }] of this.#connections) {
-      const [node, address = ''] = key.split('\n');
+      const [node = '', address = ''] = key.split('\n');
       // An HTTP connection is listed without a user agent.
       if (!open.has(key) && !open.has(`${node}\n${address}\n`)) continue;
-      addresses.getOrInsertComputed(client, () => new Set()).add(address);
+      const { addresses, nodes } = byClient.getOrInsertComputed(client, () => ({
+        addresses: new Set(),
+        nodes: new Set(),
+      }));
+      addresses.add(address);
+      nodes.add(node);
     }
-    return addresses;
+    return byClient;
   }
 
   /** A lease that clients have used through several nodes belongs to the latest of them. */
@@ -326,7 +339,7 @@ export class ClientDirectory {
   }
 
   #forgetOld(): void {
-    const connected = this.#openAddresses();
+    const connected = this.#openConnections();
     for (const [key, { client, seenMs }] of this.#connections) {
       const isIdleHttp = client.caller.isHttp && connected.has(client);
       if (this.#nowMs() - seenMs > FORGET_CONNECTION_MS && !isIdleHttp)

@@ -21,7 +21,7 @@ const w = useMessages(clientsMessages);
 const scroll = useScroll('clients');
 
 function summary(client: ClientView): string {
-  const { pid, isConnected, runs, user, library, watches, leases, locks } = client;
+  const { pid, isConnected, runs, nodes, user, library, watches, leases, locks } = client;
   const counts = [
     watches > 0 && w('watchCount', { n: watches }),
     leases > 0 && w('leaseCount', { n: leases }),
@@ -30,6 +30,7 @@ function summary(client: ClientView): string {
   const parts = [
     isHidden(client) && w('isHidden'),
     runs.length > 0 ? w('runCount', { n: runs.length }) : !isConnected && w('disconnected'),
+    nodes.length > 0 && w('usesNodes', { nodes: nodes.join(', ') }),
     user,
     ...(counts.length > 0 ? counts : [pid !== null && library]),
   ];

@@ -36,6 +36,7 @@ const facts = $derived.by(() => {
   return [
     { label: w('client'), text: displayText(view.name) },
     { label: w('pid'), text: view.pid === null ? null : `${view.pid}` },
+    { label: w('connectedTo'), text: view.nodes.join(', ') },
     { label: w('user'), text: displayText(view.user) },
     { label: w('library'), text: displayText(view.library) },
     {

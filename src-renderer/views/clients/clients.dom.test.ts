@@ -160,6 +160,7 @@ it('gives the reasons that a watch is silent', async () => {
     ...process('etcdctl', 1),
     runs: [],
     addresses: [],
+    nodes: ['n2'],
     user: '',
     library: '',
     isConnected: true,
@@ -170,6 +171,7 @@ it('gives the reasons that a watch is silent', async () => {
   };
   const panel = renderInApp(ClientPanel, { view, client: fake.client, clusterId: 'c1' });
   await panel.find('client-watch');
+  expect(panel.view.textContent).toMatch(/Connected to\s*n2/);
   expect([...panel.view.querySelectorAll('.t-warn')].map((one) => one.textContent)).toEqual([
     'No events. It watches one key, not a prefix, but 2 other keys start with it.',
     'No events. It starts at revision 100,000, and the store is at 169. Its filter drops puts.',

@@ -33,7 +33,7 @@ const en = {
   engineChecking: 'Checking',
   engineOk: 'etcd {version}',
   engineEtcdText:
-    'Raftdeck starts and supervises the etcd binary. The fault lab and some Raft details are not available.',
+    'Raftdeck starts and supervises the etcd binary. The fault lab and some Raft details are not available. Its JSON gateway is off, because web pages could reach it. For clients such as Patroni, add --enable-grpc-gateway=true under “Port, quota and flags…” in the cluster’s menu.',
   errEnginePath: 'Enter the absolute path of the binary.',
   timing: 'Elections',
   timing_local: 'Fast: 0.6–1.2 s timeout',
@@ -101,7 +101,8 @@ const zh: Translation<typeof en> = {
   engineCheck: '检查',
   engineChecking: '正在检查',
   engineOk: 'etcd {version}',
-  engineEtcdText: '由 Raftdeck 启动并管理 etcd 进程。故障实验室和部分 Raft 详情不可用。',
+  engineEtcdText:
+    '由 Raftdeck 启动并管理 etcd 进程。故障实验室和部分 Raft 详情不可用。它的 JSON 网关已关闭，因为网页可以访问该网关。如需使用 Patroni 等客户端，请在集群菜单的“端口、配额和参数…”中添加 --enable-grpc-gateway=true。',
   errEnginePath: '请填写可执行文件的绝对路径。',
   timing: '选举',
   timing_local: '快速：超时 0.6–1.2 s',

@@ -31,6 +31,7 @@ import {
 import { listJson, listTable, statusJson, statusTable } from './cluster-report.ts';
 import { examined, overviewOf, waitForSecurity, waitForStart } from './cluster-state.ts';
 import { findLocal } from './find-cluster.ts';
+import { noteMissingGateway } from './gateway-note.ts';
 import { isUnused } from './unused-folder.ts';
 import { warnOfUntold } from './up-pause.ts';
 
@@ -162,6 +163,7 @@ export async function createCluster(
         return client.call('clusters.createLocal', input);
       });
     warnOfIgnoredFlags(ignoredFlags, output);
+    noteMissingGateway(input, output);
     reportSeed(loadedSeed, output);
     if (existing !== undefined) {
       const fact = `this is a new cluster, with the id ${id}. ${name} still selects the earlier one`;

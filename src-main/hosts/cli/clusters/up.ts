@@ -17,6 +17,7 @@ import { table } from '../output/table.ts';
 import { Shutdown } from '../shutdown.ts';
 import { clientHostJson, clientHostLines, warnIfExposed } from './client-host.ts';
 import { type ClusterFlags, nodeFlagsOf, noteIgnoredVariables } from './cluster-options.ts';
+import { noteMissingGateway } from './gateway-note.ts';
 import type { ThrowAway } from './throw-away.ts';
 import { serveUp, UP_CLUSTER } from './up-control.ts';
 import { pauseLeaseExpiryIn, pauseNotice, warnOfUntold } from './up-pause.ts';
@@ -122,6 +123,7 @@ async function superviseUntilStopped(
       const started = summary(supervisor.snapshot().nodes);
       const exposure = { ...started, certificates, clientHost: supervisor.definition.clientHost };
       warnIfExposed(exposure, output);
+      noteMissingGateway(supervisor.definition, output);
       if (isLeaseExpiryPaused(leasePauseFile(supervisor.clusterDir))) {
         output.err(pauseNotice(UP_CLUSTER, supervisor.clusterDir));
       }

@@ -184,6 +184,10 @@ export const CHECK_MESSAGES = {
     en: 'The cluster rejects writes. Reads and deletions still work.',
     zh: '集群拒绝写入，读取和删除仍可进行。',
   },
+  'consequence.downNoQuorum': {
+    en: 'The member does not count towards the quorum, which the cluster needs to accept writes.',
+    zh: '该成员不计入法定人数，而集群需要法定人数才能接受写入。',
+  },
   'consequence.nonVoterDown': {
     en: 'Its clients must use another member.',
     zh: '其客户端必须改用其他成员。',

@@ -1,8 +1,9 @@
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { Check, Finding } from '#contract/diagnosis/findings.ts';
 import type { MemberRow } from '#contract/members/members.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
-import { fakeApp, renderInApp, until } from '#testing/app.ts';
+import { fakeApp, renderInApp, settled, until } from '#testing/app.ts';
 import { FakeClient, node, overview, summary } from '#testing/fake-client.ts';
 import { diagnosis, finding, planStep } from '#testing/findings.ts';
 import Overview from './index.svelte';
@@ -14,6 +15,20 @@ test('offers to edit the connection of a remote cluster that is unreachable', as
   const { click } = renderInApp(Overview, props, fakeApp({ cluster, editConnection }));
   await click('edit-connection');
   expect(editConnection.mock.calls).toEqual([[cluster.id]]);
+});
+
+test('a read-only cluster offers no change of its members, and no way to take a node offline', async () => {
+  // happy-dom has no popovers.
+  HTMLElement.prototype.showPopover = () => {};
+  onTestFinished(() => void Reflect.deleteProperty(HTMLElement.prototype, 'showPopover'));
+  const { view, find } = diverged('n1', { readOnly: true });
+  const row = await find('node-n2');
+  await settled();
+  row.querySelector<HTMLElement>('[aria-haspopup=menu]')?.click();
+  for (const id of ['member-add', 'menu-kill', 'menu-pause', 'menu-remove']) {
+    expect((await find(id)).getAttribute('aria-disabled'), id).toBe('true');
+  }
+  expect(view.querySelector('[data-testid=step-removeMember-n1]')).toBeNull();
 });
 
 test('does not count a check with gaps as passed', async () => {
@@ -34,7 +49,7 @@ test('does not count a check with gaps as passed', async () => {
 });
 
 /** Shows a cluster in which the data of n1 differs. Its plan removes `target`. */
-function diverged(target: string) {
+function diverged(target: string, change: Partial<ClusterSummary> = {}) {
   const facts: Finding['facts'] = {
     kind: 'divergence',
     source: 'comparison',
@@ -50,7 +65,7 @@ function diverged(target: string) {
     }),
   ];
   const nodes = ['n1', 'n2', 'n3'].map((name) => node(name, { memberId: `${name}-id` }));
-  const cluster = summary({ health: 'degraded', guarded: true });
+  const cluster = summary({ health: 'degraded', guarded: true, ...change });
   const found = { ...diagnosis([finding('diverged', 'n1', { facts })]), steps };
   const state = overview(nodes, { cluster, diagnosis: found });
   const members = nodes.map(

@@ -103,13 +103,15 @@ const hasProblems = $derived(cluster.findings !== undefined || needsRecovery);
 const firstToStart = $derived(
   overview === null || isStopped ? null : (startOrder(overview)[0] ?? null),
 );
+const readOnlyReason = $derived(cluster.readOnly ? app.i18n.t('cluster.readOnlyWhy') : null);
 const onforce = $derived.by(() => {
-  if (overview === null || !managesNodes || !can(cluster, 'raft')) return null;
+  if (overview === null || cluster.readOnly || !managesNodes || !can(cluster, 'raft')) return null;
   const isPossible = hasLostQuorum(overview) && survivors(overview.nodes).length > 0;
   return isPossible ? () => (forcing = overview) : null;
 });
 /** The reason why the membership cannot be changed, if there is one. */
 const refusal = $derived.by(() => {
+  if (readOnlyReason !== null) return readOnlyReason;
   if (access.isRestricted) return app.i18n.t('common.rootOnly', { user: access.user?.name ?? '' });
   if (isStopped) return membersText('refuseStopped');
   if (cluster.health === 'noQuorum') return membersText('refuseNoQuorum');
@@ -148,7 +150,7 @@ function menuItems(): MenuItem[] {
   items.push({ id: 'logs', label: w('openLogs'), icon: 'log', run: () => app.navigate('logs') });
   if (isStopped) return items;
   if (can(cluster, 'raft')) {
-    const run = (): void => app.navigate('raft', { lab: 'scenarios' });
+    const run = (): void => app.navigate('raft', { lab: 'faults' });
     items.push({ id: 'simulate', label: w('simulate'), icon: 'scissors', run });
   }
   if (onforce !== null) {
@@ -163,7 +165,14 @@ function menuItems(): MenuItem[] {
   const run = (): void => actions.requestStopCluster();
   return [
     ...items,
-    { id: 'stop-cluster', label: w('stopCluster'), icon: 'stop', separated: true, run },
+    {
+      id: 'stop-cluster',
+      label: w('stopCluster'),
+      icon: 'stop',
+      separated: true,
+      refusal: readOnlyReason,
+      run,
+    },
   ];
 }
 
@@ -174,7 +183,9 @@ $effect(() =>
       label: () => label,
       run,
     })),
-    ...(managesNodes && overview !== null ? nodeActions(overview, actions, w) : []),
+    ...(managesNodes && overview !== null
+      ? nodeActions(overview, actions, w, cluster.readOnly)
+      : []),
   ]),
 );
 

@@ -155,6 +155,8 @@ const en = {
   worksNot: 'does not work',
   wkSerializable: 'Serializable reads',
   wkSerializableYes: 'from {nodes}; may be stale',
+  wkSerializableLogin:
+    'from {nodes}; may be stale. Logging in with a password needs a quorum, so only clients that are already logged in get them',
   wkSerializableNo: 'no node is online',
   wkLinearizable: 'Linearizable reads',
   wkLinearizableNo: 'wait for a leader and time out',
@@ -330,6 +332,8 @@ const zh = {
   worksNot: '不可用',
   wkSerializable: '可串行化读',
   wkSerializableYes: '来自 {nodes}；可能陈旧',
+  wkSerializableLogin:
+    '来自 {nodes}；可能陈旧。用密码登录需要法定人数，因此只有已登录的客户端可以读取',
   wkSerializableNo: '没有节点在线',
   wkLinearizable: '线性一致读',
   wkLinearizableNo: '等待领导者，直至超时',

@@ -51,7 +51,7 @@ it('kills a node without confirmation after a new probe shows that the quorum su
 
 it('needs confirmation for a name that was typed in the palette', async () => {
   const { actions, calls } = setup(healthy);
-  nodeActions(healthy, actions, i18n.messages(overviewMessages))
+  nodeActions(healthy, actions, i18n.messages(overviewMessages), false)
     .find(({ id }) => id === 'stop-n3')
     ?.run();
   await expect.poll(() => actions.pending).toMatchObject({ action: 'stop', node: 'n3' });

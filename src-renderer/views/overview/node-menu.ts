@@ -33,21 +33,42 @@ function possibleActions(node: NodeView): readonly NodeAction[] {
   return back === 'start' ? ['start'] : ['pause', 'restart', 'stop', 'kill'];
 }
 
+/** A read-only cluster rejects these actions. */
+function takesOffline(action: NodeAction): boolean {
+  return action !== 'start' && action !== 'resume';
+}
+
 /** Returns the command palette entries for all nodes. */
-export function nodeActions(overview: ClusterOverview, actions: NodeActions, w: OverviewLookup) {
+export function nodeActions(
+  overview: ClusterOverview,
+  actions: NodeActions,
+  w: OverviewLookup,
+  isReadOnly: boolean,
+) {
   return overview.nodes.flatMap((node) =>
-    possibleActions(node).map((action) => ({
-      id: `${action}-${node.name}`,
-      label: () => w(ACTION_LABELS[action], { node: node.name }),
-      icon: ICONS[action],
-      danger: action !== 'start' && action !== 'resume',
-      run: () => void actions.request(action, node.name, true),
-    })),
+    possibleActions(node)
+      .filter((action) => !isReadOnly || !takesOffline(action))
+      .map((action) => ({
+        id: `${action}-${node.name}`,
+        label: () => w(ACTION_LABELS[action], { node: node.name }),
+        icon: ICONS[action],
+        danger: takesOffline(action),
+        run: () => void actions.request(action, node.name, true),
+      })),
   );
 }
 
-export function nodeMenu(node: NodeView, actions: NodeActions, app: AppContext): MenuItem[] {
+export function nodeMenu(
+  node: NodeView,
+  actions: NodeActions,
+  app: AppContext,
+  isReadOnly: boolean,
+): MenuItem[] {
   const w = app.i18n.messages(overviewMessages);
+  const refusalOf = (action: NodeAction): string | null => {
+    if (isReadOnly && takesOffline(action)) return app.i18n.t('cluster.readOnlyWhy');
+    return actions.running.has(node.name) ? w('nodeBusy') : null;
+  };
   return [
     {
       id: 'logs',
@@ -62,7 +83,7 @@ export function nodeMenu(node: NodeView, actions: NodeActions, app: AppContext):
         icon: ICONS[action],
         danger: action === 'kill',
         separated: index === 0,
-        refusal: actions.running.has(node.name) ? w('nodeBusy') : null,
+        refusal: refusalOf(action),
         run: () => void actions.request(action, node.name),
       }),
     ),

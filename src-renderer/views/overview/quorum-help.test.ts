@@ -29,6 +29,11 @@ describe('a local cluster without a quorum', () => {
     expect(connectionHelp(local, two, w)).toBeNull();
   });
 
+  it('promises serializable reads only to clients that are logged in, if there is a login', () => {
+    const withUser = { ...two, cluster: { ...two.cluster, user: 'root' } };
+    expect(operationStatuses(withUser, w)[0]?.text).toContain('already logged in');
+  });
+
   it('promises serializable reads only if a node is up', () => {
     expect(operationStatuses(two, w)[0]).toMatchObject({
       works: true,

@@ -42,12 +42,16 @@ export function operationStatuses(overview: ClusterOverview, w: OverviewLookup):
     ];
   }
   const up = upNodes(overview).map((node) => node.name);
+  const { user, needsLogin, certificates } = overview.cluster;
+  const hasLogin = user !== undefined || needsLogin === true || certificates !== undefined;
+  const readable = w(hasLogin ? 'wkSerializableLogin' : 'wkSerializableYes', {
+    nodes: up.join(', '),
+  });
   return [
     {
       name: w('wkSerializable'),
       works: up.length > 0,
-      text:
-        up.length > 0 ? w('wkSerializableYes', { nodes: up.join(', ') }) : w('wkSerializableNo'),
+      text: up.length > 0 ? readable : w('wkSerializableNo'),
     },
     { name: w('wkLinearizable'), works: false, text: w('wkLinearizableNo') },
     { name: w('wkWrites'), works: false, text: w('wkWritesNo') },

@@ -5,7 +5,7 @@ import { diagnosisMessage } from '#messages/diagnosis.ts';
 import { stateAt } from './addresses.ts';
 import { hasLeader, isRunning, leaderOf, notExamined } from './members.ts';
 import type { MemberObservations, Observations } from './observations.ts';
-import { backlogOf, linksTo, MAX_SILENCE_MS, silenceOf } from './progress.ts';
+import { backlogOf, hasQuorum, linksTo, MAX_SILENCE_MS, silenceOf } from './progress.ts';
 import { failed, PASSED, type Rule, skipped, suspect, type Verdict } from './verdict.ts';
 
 type Member = MemberObservations;
@@ -125,12 +125,13 @@ function down(seen: Observations, member: Member, cause: DownCause, summary: Mes
     title: diagnosisMessage(DOWN_TITLES[cause]),
     summary,
     facts: { kind: 'down', cause, url: member.url },
-    consequence: diagnosisMessage(
-      member.isLearner || seen.isOnDatabase
-        ? 'consequence.nonVoterDown'
-        : 'consequence.member-down',
-    ),
+    consequence: consequenceOfDown(seen, member),
   });
+}
+
+function consequenceOfDown(seen: Observations, member: Member): Message {
+  if (member.isLearner || seen.isOnDatabase) return diagnosisMessage('consequence.nonVoterDown');
+  return diagnosisMessage(hasQuorum(seen) ? 'consequence.member-down' : 'consequence.downNoQuorum');
 }
 
 export const memberUnstarted: Rule = (seen) => {

@@ -1,6 +1,6 @@
 // @module-tag integration
 import { describe, expect, it } from 'vitest';
-import type { CheckId } from '#contract/diagnosis/findings.ts';
+import { type CheckId, withSymptoms } from '#contract/diagnosis/findings.ts';
 import { causesOf, isHarmless, readRecording, recordingNames } from '../testing/recordings.ts';
 import { diagnose } from './diagnose.ts';
 import { compareRevisions } from './diverged.ts';
@@ -58,6 +58,14 @@ describe('diagnose with recordings of real etcd', () => {
       expect(findings.map(({ title }) => title.text)).toEqual(Array(3).fill('Database is full'));
       expect(findings[0]?.member).toBe(name);
     }
+  });
+
+  it('does not speak of a tolerance for failures once the quorum is lost', () => {
+    const findings = withSymptoms(diagnose(changed('a lost quorum')).diagnosis.findings);
+    const down = findings.filter(({ id }) => id === 'member-down');
+    expect(down.map(({ consequence }) => consequence.text)).toEqual(
+      Array(2).fill(expect.stringContaining('does not count towards the quorum')),
+    );
   });
 
   it('does not mistake slow disks for a lost quorum when its own reads time out', () => {

@@ -109,7 +109,7 @@ function doneWith(proposal: Proposal): (start: ShellText | null) => void {
   {/if}
   <div class="body" class:drawn={hasTopology} class:cramped={hasLongRows && !hasFaults}>
     {#if hasTopology}<Topology {overview} />{/if}
-    <MembersTable {rows} {overview} {actions} {model} {refusal} />
+    <MembersTable {rows} {overview} {actions} {model} {refusal} isReadOnly={cluster.readOnly} />
   </div>
 </section>
 

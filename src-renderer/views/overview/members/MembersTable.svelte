@@ -24,9 +24,10 @@ interface Props {
   model: MembersModel;
   /** The reason why membership changes are disabled, if they are. */
   refusal: string | null;
+  isReadOnly: boolean;
 }
 
-const { rows, overview, actions, model, refusal }: Props = $props();
+const { rows, overview, actions, model, refusal, isReadOnly }: Props = $props();
 const app = useApp();
 const w = useMessages(membersMessages);
 const view = useMessages(overviewMessages);
@@ -54,7 +55,7 @@ const impact = $derived.by(() => {
 });
 
 function menuItems(row: Row): MenuItem[] {
-  const own = row.node.process === null ? [] : nodeMenu(row.node, actions, app);
+  const own = row.node.process === null ? [] : nodeMenu(row.node, actions, app, isReadOnly);
   const run = (): void => {
     detailsOf = row.node.name;
   };

@@ -3,14 +3,21 @@
 import { localize } from '#api/client.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
 import { useApp, useMessages } from '#lib/context.ts';
+import { joinSentences } from '#lib/format.ts';
 import CommandButton from '../commands/CommandButton.svelte';
 import CommandLine from '../commands/CommandLine.svelte';
 import Button from '../controls/Button.svelte';
 import Icon from '../Icon.svelte';
 import { planMessages } from './messages.ts';
-import { type PlanCluster, type StepButton, stepCommand } from './plan-steps.ts';
+import {
+  type PlanCluster,
+  type PlanItem,
+  planItems,
+  type StepButton,
+  stepCommand,
+} from './plan-steps.ts';
 import StepText from './StepText.svelte';
-import { splitCondition } from './step-text.ts';
+import { firstSentence } from './step-text.ts';
 
 interface Props {
   steps: readonly Step[];
@@ -24,13 +31,7 @@ const { steps, cluster, buttonsOf }: Props = $props();
 const app = useApp();
 const w = useMessages(planMessages);
 
-/** Ids repeat in a plan, and the members tell most such steps apart. A step keeps its buttons when an earlier one is done. */
-const keys = $derived.by(() => {
-  const names = steps.map(({ id, members }) => `${id} ${members.join()}`);
-  return names.map(
-    (name, i) => `${name} ${names.slice(0, i).filter((one) => one === name).length}`,
-  );
-});
+const items = $derived(planItems(steps));
 
 let list: HTMLElement | undefined = $state();
 
@@ -38,9 +39,17 @@ function isGrave(step: Step): boolean {
   return step.interrupts === 'cluster' || step.loses === 'writes';
 }
 
+function inSequence(instruction: string, position: number): string {
+  return position === 0 ? instruction : w('next', { instruction });
+}
+
+function actionsOf({ parts }: PlanItem): string {
+  return joinSentences(...parts.map((part, i) => inSequence(firstSentence(part.instruction), i)));
+}
+
 /** A grave step is safe only with the steps that prepare and end it, so opening it opens them too. */
-function unfoldAround(step: Step, { open }: HTMLDetailsElement): void {
-  if (!open || !isGrave(step)) return;
+function unfoldAround({ parts }: PlanItem, { open }: HTMLDetailsElement): void {
+  if (!open || !parts.some(({ step }) => isGrave(step))) return;
   for (const other of list?.querySelectorAll<HTMLDetailsElement>(':scope > li > details') ?? []) {
     other.open = true;
   }
@@ -78,17 +87,23 @@ function unfoldAround(step: Step, { open }: HTMLDetailsElement): void {
 {/snippet}
 
 <ol bind:this={list} data-testid="plan">
-  {#each steps as step, index (keys[index])}
-    {@const text = localize(step.text.text, step.text.ref)}
-    {@const { condition, instruction } = splitCondition(text)}
-    <li class:fallback={step.isFallback} data-testid="plan-step" data-id={step.id}>
-      {#if step.isFallback && condition !== ''}
-        <details ontoggle={(event) => unfoldAround(step, event.currentTarget)}>
-          <summary><Icon name="right" size={14} /><span><StepText text={condition} /></span></summary>
-          <div class="content folded">{@render content(step, index, instruction)}</div>
-        </details>
+  {#each items as item, index (item.key)}
+    {@const first = item.parts[0]?.step}
+    <li class:fallback={first?.isFallback} data-testid="plan-step" data-id={first?.id}>
+      {#if item.condition === ''}
+        {#each item.parts as { step, instruction }}
+          <div class="content">{@render content(step, index, instruction)}</div>
+        {/each}
       {:else}
-        <div class="content">{@render content(step, index, text)}</div>
+        <details ontoggle={(event) => unfoldAround(item, event.currentTarget)}>
+          <summary>
+            <Icon name="right" size={14} />
+            <span><StepText text={item.condition} /><span class="actions"><StepText text={actionsOf(item)} /></span></span>
+          </summary>
+          {#each item.parts as { step, instruction }, i}
+            <div class="content folded">{@render content(step, index, inSequence(instruction, i))}</div>
+          {/each}
+        </details>
       {/if}
     </li>
   {/each}
@@ -167,6 +182,10 @@ function unfoldAround(step: Step, { open }: HTMLDetailsElement): void {
   summary:hover,
   [open] > summary {
     color: var(--fg-1);
+  }
+  /* The open steps begin with the same sentences. */
+  [open] .actions {
+    display: none;
   }
   [open] > summary > :global(svg) {
     rotate: 90deg;

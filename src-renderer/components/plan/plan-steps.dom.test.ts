@@ -20,3 +20,17 @@ test.each([
   folds[index]?.dispatchEvent(new Event('toggle'));
   expect(folds.map(({ open }) => open)).toEqual(expected);
 });
+
+test('steps with the same condition fold together, and each fold names its actions', () => {
+  const ending = step('end', planMessage('end-last-resort'), { isFallback: true });
+  const { view } = renderInApp(PlanSteps, { steps: steps.toSpliced(2, 0, ending) });
+  const summaries = [...view.querySelectorAll('summary')].map((one) => one.textContent.trim());
+  expect(summaries).toEqual([
+    'Only if a majority cannot be brought back: make sure that the missing members are stopped, and not just cut off.',
+    expect.stringMatching(/^Only if the quorum is permanently lost: force a new cluster [^.]*\.$/),
+    expect.stringMatching(
+      /^Only if you forced a new cluster: .* normal configuration\. Then replace each other member, one at a time\.$/,
+    ),
+  ]);
+  expect(view.querySelectorAll('details .content')).toHaveLength(4);
+});

@@ -1,8 +1,10 @@
+import { localize } from '#api/client.ts';
 import { commandWords } from '#common/diagnosis/step-command.ts';
 import type { AppInfo } from '#contract/app/app.ts';
-import type { StepCommand } from '#contract/diagnosis/steps.ts';
+import type { Step, StepCommand } from '#contract/diagnosis/steps.ts';
 import { inShell, type ShellText } from '#lib/code/command.ts';
 import type { ShownCluster } from '#lib/shared-protections.ts';
+import { splitCondition } from './step-text.ts';
 
 export type PlanCluster = Pick<ShownCluster, 'id' | 'name' | 'guarded' | 'shared'>;
 
@@ -44,4 +46,32 @@ export function optionValues(command: StepCommand | null, option: string): strin
     if (arg.startsWith(`${option}=`)) return arg.slice(option.length + 1);
     return args[i - 1] === option ? arg : [];
   });
+}
+
+/** One numbered item of a plan: a step, or consecutive fallbacks with the same condition. */
+export interface PlanItem {
+  /** It stays the same when an earlier step is done, so that the item keeps its buttons and its fold. */
+  key: string;
+  /** Empty unless the item is folded. */
+  condition: string;
+  parts: { step: Step; instruction: string }[];
+}
+
+export function planItems(steps: readonly Step[]): PlanItem[] {
+  const items: PlanItem[] = [];
+  // Ids repeat in a plan, and the members tell most such steps apart.
+  const names = steps.map(({ id, members }) => `${id} ${members.join()}`);
+  for (const [i, step] of steps.entries()) {
+    const text = localize(step.text.text, step.text.ref);
+    const { condition, instruction } = step.isFallback
+      ? splitCondition(text)
+      : { condition: '', instruction: text };
+    const last = items.at(-1);
+    if (condition !== '' && condition === last?.condition) last.parts.push({ step, instruction });
+    else {
+      const key = `${names[i]} ${names.slice(0, i).filter((name) => name === names[i]).length}`;
+      items.push({ key, condition, parts: [{ step, instruction }] });
+    }
+  }
+  return items;
 }

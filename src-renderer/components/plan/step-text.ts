@@ -55,3 +55,8 @@ export function splitCondition(text: string): { condition: string; instruction: 
   const [condition = ''] = CONDITION.exec(text) ?? [];
   return { condition, instruction: text.slice(condition.length) };
 }
+
+/** Returns the first sentence of an instruction, which names its action. */
+export function firstSentence(instruction: string): string {
+  return /^.*?(?:\.(?= )|。)/.exec(instruction)?.[0] ?? instruction;
+}

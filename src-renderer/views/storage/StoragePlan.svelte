@@ -25,7 +25,7 @@ import Fold from '#components/Fold.svelte';
 import { planMessages } from '#components/plan/messages.ts';
 import PlanSection from '#components/plan/PlanSection.svelte';
 import PlanSteps from '#components/plan/PlanSteps.svelte';
-import { isCommand, optionValues, type StepButton } from '#components/plan/plan-steps.ts';
+import { isCommand, optionValues, planItems, type StepButton } from '#components/plan/plan-steps.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { type CheckId, type Diagnosis, withSymptoms } from '#contract/diagnosis/findings.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
@@ -93,7 +93,7 @@ function buttonsOf({ action, command }: Step): StepButton[] {
   <div class="urgent"><PlanSection {client} {steps} {cluster} deployment={diagnosis.deployment} {buttonsOf} /></div>
 {:else if steps.length > 0 && own.length > 0}
   <!-- While requests succeed, the figures come first. -->
-  <Fold name="storage.plan" title={plan('title')} note={plan('count', { n: steps.length })} testid="storage-plan">
+  <Fold name="storage.plan" title={plan('title')} note={plan('count', { n: planItems(steps).length })} testid="storage-plan">
     <div class="folded"><PlanSteps {steps} {cluster} {buttonsOf} /></div>
   </Fold>
 {/if}

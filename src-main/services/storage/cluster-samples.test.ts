@@ -1,5 +1,6 @@
 // @module-tag integration
 import { expect, test } from 'vitest';
+import { nearMs } from '#common/storage/forecast.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { ClusterSamples } from './cluster-samples.ts';
 
@@ -86,4 +87,29 @@ test.each([
   expect(forecasts(7, sizesAt).at(-1)).toBe(kind);
   // The metrics report the compaction late.
   expect(forecasts(7, sizesAt, (second) => (second < 316 ? 0 : 9)).at(-1)).toBe(kind);
+});
+
+/** Returns the seconds from 120 on at which the forecast warns. The quota is 100 MB, and half of each size is in use. */
+function warnings(sizesAt: (second: number) => number[]): number[] {
+  const samples = new ClusterSamples(UNKNOWN);
+  const seconds: number[] = [];
+  for (let second = 0; second <= 300; second += 2) {
+    const seen = overview(1_000 * second, ...sizesAt(second));
+    samples.record(seen);
+    if (second >= 120 && nearMs(samples.forecast(seen.nodes)) !== null) seconds.push(second);
+  }
+  return seconds;
+}
+
+test.each<[string, (second: number) => number[]]>([
+  ['a burst that was reclaimed', (s) => [s < 120 ? 1e7 + Math.max(0, s - 90) * 1e6 : 1e7]],
+  ['a size that rebounds after a reclaim', (s) => [s < 120 ? 6e7 : s < 124 ? 1e7 : 2e7]],
+  ['a learner with a larger file', (s) => (s < 120 ? [4e7] : [4e7, s < 160 ? 1e5 : 5e7])],
+])('does not warn of %s', (_, sizesAt) => {
+  expect(warnings(sizesAt)).toEqual([]);
+});
+
+test('warns again within a minute if a writer continues after a reclaim', () => {
+  const [first] = warnings((s) => [1e7 + 3e5 * (s < 120 ? s : s - 120)]);
+  expect(first).toBeLessThan(180);
 });

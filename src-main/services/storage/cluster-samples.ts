@@ -1,4 +1,4 @@
-import { forecast, forecastLimitBytes } from '#common/storage/forecast.ts';
+import { forecast, forecastLimitBytes, nearMs } from '#common/storage/forecast.ts';
 import { REPORT_LAG_MS, SizeHistory } from '#common/storage/size-history.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { ClusterSample, Forecast } from '#contract/storage/view.ts';
@@ -11,6 +11,10 @@ const SLACK_MS = 200;
 const MAX_SAMPLES = 600;
 /** The compact revision shows a compaction within this time, which includes the poll that records it. */
 const MANUAL_SHOWS_MS = REPORT_LAG_MS + 5_000;
+/** Sizes are left to settle for this time after a defragmentation, or after a new member has received its data. */
+const SETTLE_MS = 10_000;
+/** The rate rests on the last minute, so it includes such an event for about this time. */
+const UNSETTLED_MS = 90_000;
 
 /** Records the size, revision and latency of a cluster while any view monitors it. */
 export class ClusterSamples {
@@ -22,6 +26,9 @@ export class ClusterSamples {
   /** The members that responded for the last sample. */
   #sampled: NodeView[] = [];
   #manualCompactionAtMs = Number.NEGATIVE_INFINITY;
+  #settledAtMs = Number.NEGATIVE_INFINITY;
+  /** The last sizes of each member, also while it does not respond. */
+  readonly #known = new Map<string, NodeView>();
 
   constructor(signals: Pick<SizeSignals, 'read'>) {
     this.#signals = signals;
@@ -41,6 +48,13 @@ export class ClusterSamples {
       latencyMs: last === undefined ? null : Math.max(...up.map((node) => node.latencyMs ?? 0)),
     };
     if (!this.#recordSize(sample, up, this.#signals.read({ nodes, revision }))) return;
+    if (
+      last !== undefined &&
+      up.some((node) => isRewritten(this.#known.get(node.name), node, last.inUseBytes))
+    ) {
+      this.#settledAtMs = atMs + SETTLE_MS;
+    }
+    for (const node of up) this.#known.set(node.name, node);
     this.#sampled = up;
     this.#cached = null;
     this.#samples.push(sample);
@@ -60,9 +74,20 @@ export class ClusterSamples {
   forecast(nodes: readonly NodeView[]): Forecast {
     const limitBytes = forecastLimitBytes(nodes);
     if (this.#cached?.limitBytes !== limitBytes) {
-      this.#cached = { limitBytes, forecast: forecast(this.#sizes.samples, limitBytes) };
+      this.#cached = { limitBytes, forecast: this.#forecast(limitBytes) };
     }
     return this.#cached.forecast;
+  }
+
+  /** Shortly after a member's file was rewritten, a warning needs growth since then, because the sizes jump without writes. */
+  #forecast(limitBytes: number | null): Forecast {
+    const { samples } = this.#sizes;
+    const result = forecast(samples, limitBytes);
+    const sinceMs = (samples.at(-1)?.atMs ?? 0) - this.#settledAtMs;
+    if (nearMs(result) === null || sinceMs > UNSETTLED_MS) return result;
+    const later = samples.filter(({ atMs }) => atMs >= this.#settledAtMs);
+    const confirmed = forecast(later, limitBytes);
+    return nearMs(confirmed) === null ? confirmed : result;
   }
 
   /** Returns false if the responses were requested before a sleep. */
@@ -83,6 +108,13 @@ export class ClusterSamples {
       isAfterManualCompaction,
     });
   }
+}
+
+/** Returns whether a member has joined, has caught up with the others, or has been defragmented. */
+function isRewritten(before: NodeView | undefined, now: NodeView, usualBytes: number): boolean {
+  if (before === undefined || (now.dbSizeBytes ?? 0) < (before.dbSizeBytes ?? 0)) return true;
+  const isFarBehind = (node: NodeView) => 2 * (node.dbSizeInUseBytes ?? 0) < usualBytes;
+  return isFarBehind(before) && !isFarBehind(now);
 }
 
 function largestInUse(nodes: readonly NodeView[]): number {

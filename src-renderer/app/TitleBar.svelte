@@ -14,6 +14,7 @@ import ClusterBadges from './clusters/ClusterBadges.svelte';
 import ClusterMenu from './clusters/ClusterMenu.svelte';
 import { titleMenu } from './clusters/cluster-menu.ts';
 import FaultsIndicator from './FaultsIndicator.svelte';
+import HiddenValuesSwitch from './HiddenValuesSwitch.svelte';
 import LeaseExpirySwitch from './LeaseExpirySwitch.svelte';
 
 const { app, onjump }: { app: AppState; onjump: () => void } = $props();
@@ -97,8 +98,9 @@ $effect(() => {
     <span class="words ell">{t('app.jump')}</span>
     <kbd class="kbd">{app.shortcuts.display('mod+k')}</kbd>
   </button>
-  {#if cluster !== null}
   <div class="end">
+  {#if app.hidesValues}<HiddenValuesSwitch />{/if}
+  {#if cluster !== null}
     {#if !isStale && cluster.isLeaseExpiryPaused}<LeaseExpirySwitch {app} {cluster} />{/if}
     <CurrentUser {app} {cluster} />
     <div
@@ -121,8 +123,8 @@ $effect(() => {
       <span class="latency num" title={t('app.latency')} data-testid="cluster-latency">{formatLatency(latencyMs)}</span>
     {/if}
     {#if !isStale}{#key cluster.id}<FaultsIndicator {app} {cluster} />{/key}{/if}
-  </div>
   {/if}
+  </div>
 </header>
 
 <style>

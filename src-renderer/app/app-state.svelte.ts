@@ -205,6 +205,14 @@ export class AppState implements AppContext {
     return ROW_PX[this.settings.current.density];
   }
 
+  get hidesValues(): boolean {
+    return this.settings.current.hideValues;
+  }
+
+  set hidesValues(hideValues: boolean) {
+    void this.settings.set({ hideValues });
+  }
+
   get shell(): Shell {
     const { shell } = this.settings.current;
     return shellOn(this.#platform, shell === 'system' ? shellOf(this.#platform) : shell);

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { SvelteSet } from 'svelte/reactivity';
-import { useT } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import {
   type DiffGap,
   type DiffRow,
@@ -10,6 +10,8 @@ import {
   markLine,
   splitGap,
 } from '#lib/text/line-diff.ts';
+import { valueMessages } from './values/messages.ts';
+import { useIsHidden } from './values/reveal.svelte.ts';
 
 interface Props {
   rows: readonly (DiffRow | DiffGap)[];
@@ -23,6 +25,8 @@ interface Props {
 
 const { rows, label, isInline = false, isReview = false, testid }: Props = $props();
 const t = useT();
+const w = useMessages(valueMessages);
+const isHidden = useIsHidden();
 
 /** The maximum number of rendered rows. */
 const MAX_ROWS = 2_000;
@@ -75,7 +79,7 @@ function parts({ text, partner }: DiffRow): MarkedLine {
   aria-label={label}
   data-testid={testid}
 >
-  {#each shown as row, index (keys[index])}
+  {#each isHidden() ? [] : shown as row, index (keys[index])}
     {#if row.sign === '…'}
       <div class="gap"><span class="n"></span><span class="sign">⋯</span><button type="button" data-testid="diff-gap" onclick={(event) => open(row, event)}>{t('common.equalLines', { n: row.rows.length })}</button></div>
     {:else}
@@ -87,7 +91,9 @@ function parts({ text, partner }: DiffRow): MarkedLine {
       </div>
     {/if}
   {/each}
-  {#if rows.length > MAX_ROWS}
+  {#if isHidden()}
+    <div class="gap" data-testid="value-hidden"><span class="n"></span><span class="sign">⋯</span><span>{w('valuesHidden')}</span></div>
+  {:else if rows.length > MAX_ROWS}
     <div class="gap"><span class="n"></span><span class="sign">⋯</span><span>{t('common.moreRows', { n: rows.length - MAX_ROWS })}</span></div>
   {/if}
 </div>

@@ -83,6 +83,8 @@ export interface AppContext {
   readonly lostSinceMs: number | null;
   /** The shell that commands are shown and copied for. */
   shell: Shell;
+  /** The setting "Hide values". The components in `components/values/` enforce it. */
+  hidesValues: boolean;
   /** Goes to a view of the current cluster: `navigate('keys', { prefix: '/config/' })`. */
   navigate(view: string, params?: Readonly<Record<string, string>>): void;
   /** Goes to a view of any cluster. */

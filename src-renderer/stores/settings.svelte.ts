@@ -59,6 +59,7 @@ function readCopy(text: string | null): Settings {
       language: value.language === 'en' || value.language === 'zh' ? value.language : 'system',
       density: value.density === 'comfortable' ? 'comfortable' : 'compact',
       firstSteps: value.firstSteps !== false,
+      hideValues: value.hideValues === true,
     };
   } catch {
     return DEFAULT_SETTINGS;

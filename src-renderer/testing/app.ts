@@ -34,6 +34,7 @@ export function fakeApp(change: Partial<AppContext> = {}): AppContext {
     nowMs: 0,
     lostSinceMs: null,
     shell: 'bash',
+    hidesValues: false,
     firstSteps: null,
     samples: {
       statusOf: () => null,

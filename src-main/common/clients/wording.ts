@@ -67,32 +67,36 @@ export function moreEffectsText(more: number | null): Message {
     : clientsMessage('moreEffects', { n: more });
 }
 
-/** Secret values are masked. */
-export function reasonText(reason: Reason): Message {
-  if (reason.kind === 'comparison') return comparisonText(reason);
+/** Secret values are masked, and with `masksAll` every value. */
+export function reasonText(reason: Reason, masksAll = false): Message {
+  if (reason.kind === 'comparison') return comparisonText(reason, masksAll);
   if (reason.kind === 'injected') return injectionText(reason);
   if (reason.kind === 'lostResponse')
     return clientsMessage('responseLost', { revision: reason.revision });
   return reason.kind === 'permission' ? permissionText(reason) : expiryText(reason);
 }
 
-function comparisonText(comparison: FalseComparison): Message {
+function comparisonText(comparison: FalseComparison, masksAll: boolean): Message {
   const { path, target, operator, found } = comparison;
   const common = {
     position: path.join('.'),
     target,
     operator,
-    expected: operandText(comparison.key, comparison.expected),
+    expected: operandText(comparison.key, comparison.expected, masksAll),
   };
   if (found === null) return clientsMessage('falseNoKey', { ...common, key: spanText(comparison) });
-  const actual = operandText(found.key, found.actual);
+  const actual = operandText(found.key, found.actual, masksAll);
   return clientsMessage('falseComparison', { ...common, key: displayBytes(found.key), actual });
 }
 
-function operandText(key: Uint8Array, operand: string | Uint8Array | null): Text {
+function operandText(
+  key: Uint8Array,
+  operand: string | Uint8Array | null,
+  masksAll: boolean,
+): Text {
   if (operand === null) return clientsMessage('largeValue');
   if (typeof operand === 'string') return operand;
-  if (isMaskedInLists(key, operand)) return clientsMessage('maskedValue');
+  if (masksAll || isMaskedInLists(key, operand)) return clientsMessage('maskedValue');
   // The preview itself would hide a difference in line breaks, which is a common cause.
   const text = displayBytes(operand.subarray(0, PREVIEW_LENGTH));
   return `"${text}${operand.length > PREVIEW_LENGTH ? '…' : ''}"`;

@@ -20,6 +20,7 @@ export const settingsInput = z
     tellNewVersion: z.boolean(),
     firstSteps: z.boolean(),
     singleKeys: z.boolean(),
+    hideValues: z.boolean(),
   })
   .partial()
   .strict();
@@ -161,6 +162,8 @@ export interface Settings {
   firstSteps: boolean;
   /** Enable single-key shortcuts, such as N. Shortcuts with Ctrl or Alt always work. */
   singleKeys: boolean;
+  /** Show no value in any view until the user reveals it. */
+  hideValues: boolean;
 }
 
 export interface NewVersion {

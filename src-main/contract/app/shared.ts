@@ -26,6 +26,7 @@ export const DEFAULT_SETTINGS: Settings = {
   tellNewVersion: false,
   firstSteps: true,
   singleKeys: true,
+  hideValues: false,
 };
 
 /** Takes the place of the cluster ID in workspace entries that belong to no cluster. */

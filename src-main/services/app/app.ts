@@ -109,7 +109,8 @@ export async function createApp(options: AppOptions): Promise<App> {
   try {
     const logger = await AppLog.open(dataDir, options.logger, isShared);
     await sweepLeftovers(dataDir, logger);
-    const settings = await SettingsService.open(dataDir, logger);
+    const workspace = await Workspace.open(dataDir, logger);
+    const settings = await SettingsService.open(dataDir, logger, workspace.entries);
     const readOnly = await ClusterMarks.open(dataDir, 'read-only', logger);
     const guarded = await ClusterMarks.open(dataDir, 'guarded', logger);
     const distinct = await ClusterMarks.open(dataDir, 'distinct', logger);
@@ -117,7 +118,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       registry,
       marks: { readOnly, guarded, distinct },
       appearances: await ClusterAppearances.open(dataDir, logger),
-      workspace: await Workspace.open(dataDir, logger),
+      workspace,
       protectedElsewhere: options.protectedElsewhere,
       operationsDir: options.operationsDir,
       logger,

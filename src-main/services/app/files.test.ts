@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '#base/logger.ts';
+import type { WorkspaceEntry } from '#contract/app/app.ts';
 import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
 import { SettingsService } from './settings.ts';
 
@@ -19,6 +20,21 @@ describe('SettingsService', () => {
     await settings.set({ theme: 'dark', language: undefined });
     const again = await SettingsService.open(dir, silentLogger);
     expect(again.get()).toEqual({ ...DEFAULT_SETTINGS, theme: 'dark' });
+  });
+
+  it('hides values if an earlier release hid them in any cluster, until the user shows them', async () => {
+    await writeFile(join(dir, 'settings.json'), '{"theme": "dark"}');
+    const list = (clusterId: string, hidesValues: boolean) => ({
+      clusterId,
+      name: `raftdeck.keys-list.${clusterId}`,
+      value: JSON.stringify({ kind: 'tree', hidesValues }),
+    });
+    const open = (...entries: WorkspaceEntry[]) => SettingsService.open(dir, silentLogger, entries);
+    expect((await open(list('dev', false))).get().hideValues).toBe(false);
+    const settings = await open(list('dev', false), list('prod', true));
+    expect(settings.get()).toMatchObject({ theme: 'dark', hideValues: true });
+    await settings.set({ hideValues: false });
+    expect((await open(list('prod', true))).get().hideValues).toBe(false);
   });
 
   it('moves a broken file aside instead of failing or losing it', async () => {

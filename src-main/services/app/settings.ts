@@ -4,7 +4,8 @@ import type { Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
-import type { Settings } from '#contract/app/app.ts';
+import { isRecord, parseEntry } from '#common/workspace/merge.ts';
+import type { Settings, WorkspaceEntry } from '#contract/app/app.ts';
 import { settingsInput } from '#contract/app/app.ts';
 import { DEFAULT_SETTINGS } from '#contract/app/shared.ts';
 import type { CallParsed } from '#contract/calls.ts';
@@ -13,9 +14,16 @@ import { JsonFile } from '../shared/json-file.ts';
 const FILE = 'settings.json';
 
 /** A file from an older version lacks newer settings, which get their defaults. */
-const schema: z.ZodType<Settings> = settingsInput
-  .strip()
-  .transform((found) => ({ ...DEFAULT_SETTINGS, ...found }) as Settings);
+function schemaWith(defaults: Settings): z.ZodType<Settings> {
+  return settingsInput.strip().transform((found) => ({ ...defaults, ...found }) as Settings);
+}
+
+/** Up to 0.12.0, "Hide values" was a list preference of each cluster. If any cluster had it on, the app starts with it on. */
+function hidesValuesInList({ name, value }: WorkspaceEntry): boolean {
+  if (!name.startsWith('raftdeck.keys-list.')) return false;
+  const fields = parseEntry(value);
+  return isRecord(fields) && fields.hidesValues === true;
+}
 
 export class SettingsService {
   readonly #file: JsonFile<Settings>;
@@ -29,9 +37,14 @@ export class SettingsService {
     this.#settings = settings;
   }
 
-  static async open(dataDir: string, logger: Logger): Promise<SettingsService> {
-    const file = new JsonFile(join(dataDir, FILE), schema, logger);
-    return new SettingsService(file, (await file.read()) ?? DEFAULT_SETTINGS);
+  static async open(
+    dataDir: string,
+    logger: Logger,
+    workspace: readonly WorkspaceEntry[] = [],
+  ): Promise<SettingsService> {
+    const defaults = { ...DEFAULT_SETTINGS, hideValues: workspace.some(hidesValuesInList) };
+    const file = new JsonFile(join(dataDir, FILE), schemaWith(defaults), logger);
+    return new SettingsService(file, (await file.read()) ?? defaults);
   }
 
   get(): Settings {
@@ -44,7 +57,7 @@ export class SettingsService {
 
   set(changes: CallParsed<'settings.set'>): Promise<Settings> {
     return this.#queue.take(async () => {
-      const next = schema.parse({ ...this.#settings, ...definedOnly(changes) });
+      const next = schemaWith(this.#settings).parse(definedOnly(changes));
       await this.#file.write(next);
       this.#settings = next;
       this.#changes.emit(next);

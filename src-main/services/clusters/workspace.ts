@@ -36,6 +36,10 @@ export class Workspace {
     return new Workspace(file, (await file.read())?.entries ?? []);
   }
 
+  get entries(): readonly WorkspaceEntry[] {
+    return this.#entries;
+  }
+
   /** Sends all entries immediately and after every change. */
   follow(listener: (entries: readonly WorkspaceEntry[]) => void): Disposable {
     listener(this.#entries);

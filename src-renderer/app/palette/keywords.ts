@@ -21,6 +21,7 @@ const KEY_MENU = {
 const KEYWORDS: Readonly<Record<string, string | undefined>> = {
   ...Object.fromEntries(VIEWS.map(({ name, keywords }) => [`view-${name}`, keywords])),
   undo: UNDO,
+  'hide-values': 'show values mask secrets privacy screen sharing 显示值 遮盖 隐私 共享屏幕',
   'cluster-sample-start': 'demo example data try 演示 示例 数据',
   'action-overview.checks': DIAGNOSE,
   'action-overview.examine-log': `${DIAGNOSE} crash journalctl 崩溃`,

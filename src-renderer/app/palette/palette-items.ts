@@ -273,6 +273,9 @@ function appItems(app: AppState): PaletteItem[] {
     item('density', t('palette.compactRows'), 'list', density === 'compact', () => {
       void app.settings.set({ density: density === 'compact' ? 'comfortable' : 'compact' });
     }),
+    item('hide-values', t('settings.hideValues'), 'shield', app.hidesValues, () => {
+      app.hidesValues = !app.hidesValues;
+    }),
     item('manual', t('common.manual'), 'book', false, () => {
       window.open(MANUAL_PATH, '_blank', 'noreferrer');
     }),

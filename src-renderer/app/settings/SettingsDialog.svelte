@@ -114,6 +114,12 @@ function close(): void {
       testid="settings-single-keys"
       onchange={(singleKeys) => set({ singleKeys })}
     >{w('singleKeys')}</Checkbox>
+    <Checkbox
+      checked={settings.hideValues}
+      testid="settings-hide-values"
+      onchange={(hideValues) => set({ hideValues })}
+    >{t('settings.hideValues')}</Checkbox>
+    <p class="under">{t('settings.hideValuesText')}</p>
   </section>
   <section aria-label={w('clusters')}>
     <h3>{w('clusters')}</h3>

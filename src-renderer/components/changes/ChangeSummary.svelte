@@ -3,11 +3,12 @@
 import type { CompareSummary, SideName } from '#contract/compare/compare.ts';
 import type { ValueSummary } from '#contract/history/history.ts';
 import { displayText } from '#lib/bytes.ts';
-import { useMessages } from '#lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { namePx, textCellsOf } from '#lib/text/key-width.ts';
 import ExactText from '../ExactText.svelte';
 import { valueMessages } from '../values/messages.ts';
+import { FIELD, withoutValues } from './summary-fields.ts';
 
 interface Props {
   summary: CompareSummary | ValueSummary;
@@ -19,11 +20,10 @@ interface Props {
   sides?: Record<SideName, string> | undefined;
 }
 
-const { summary, isChanged, fallback = '', sides }: Props = $props();
+const { summary: given, isChanged, fallback = '', sides }: Props = $props();
+const app = useApp();
 const w = useMessages(valueMessages);
 
-/** A field's path, and its value. A quoted line has no path. */
-const FIELD = /^(?!")(\S+:) (.+)$/s;
 /** Values that differ only in this many last characters are cut at their start. */
 const TAIL_CHARS = 5;
 /** Rewriting a value of this size fills the database, so its size is shown even if nothing has changed. */
@@ -34,6 +34,7 @@ const MORE_PX = 76;
 
 let widthPx = $state(0);
 
+const summary = $derived(app.hidesValues ? withoutValues(given, isChanged) : given);
 const { left, right, lines, maskedField, brokenFormat } = $derived(summary);
 const warning = $derived(
   brokenFormat ? w(sides ? 'invalidOnRight' : 'noLongerValid', { format: brokenFormat }) : '',
@@ -63,7 +64,7 @@ const differsAtEnd = $derived.by(() => {
   return start !== '' && left !== null && (FIELD.exec(left)?.[2] ?? left).startsWith(start);
 });
 const withoutText = $derived.by(() => {
-  if (summary.isMasked) return w('maskedPreview');
+  if (summary.isMasked) return w(app.hidesValues ? 'hiddenPreview' : 'maskedPreview');
   if ('isSame' in summary && summary.isSame) {
     const [size = 0] = summary.sizesBytes;
     return size < LARGE_BYTES ? w('sameValue') : `${w('sameValue')} · ${formatBytes(size)}`;

@@ -1,6 +1,7 @@
 <script lang="ts">
 import { SHELL_NAMES, type ShellText } from '#lib/code/command.ts';
 import { useApp, useT, useVia } from '#lib/context.ts';
+import ValueGate from '../values/ValueGate.svelte';
 import CodeLine from './CodeLine.svelte';
 import ShellMenu from './ShellMenu.svelte';
 
@@ -27,7 +28,9 @@ const via = $derived(code?.includes('etcdctl ') ? tunnel() : undefined);
     <ShellMenu {command} />
   </div>
 {:else}
-  <CodeLine {code} {label} {testid}><ShellMenu {command} /></CodeLine>
+  <ValueGate hasValue={command.hasValue === true}>
+    <CodeLine {code} {label} {testid}><ShellMenu {command} /></CodeLine>
+  </ValueGate>
   {#if via !== undefined}<p class="xs faint">{t(`common.via_${via}`)}</p>{/if}
 {/if}
 

@@ -14,6 +14,7 @@ export interface CommandChoice {
 import { SHELLS } from '#contract/app/shells.ts';
 import { useT } from '#lib/context.ts';
 import Segments from '../controls/Segments.svelte';
+import ValueGate from '../values/ValueGate.svelte';
 import CodeLine from './CodeLine.svelte';
 import CommandLine from './CommandLine.svelte';
 
@@ -60,7 +61,7 @@ const hasCommand = $derived(SHELLS.some((shell) => command?.(shell) != null));
     {/if}
   </div>
   {#if typescript !== null && (language === 'typescript' || !hasCommand)}
-    <CodeLine code={typescript} {testid} />
+    <ValueGate hasValue={command?.hasValue ?? false}><CodeLine code={typescript} {testid} /></ValueGate>
   {:else if command !== null}
     <CommandLine {command} {testid} />
   {/if}

@@ -18,6 +18,7 @@ import ExactText from '../ExactText.svelte';
 import Dialog from '../overlays/Dialog.svelte';
 import ReplayPrompt from '../ReplayPrompt.svelte';
 import { decoderOf } from '../values/decoder-client.svelte.ts';
+import ValueGate from '../values/ValueGate.svelte';
 import EncryptionDialog from './EncryptionDialog.svelte';
 import HistoryDeadline from './HistoryDeadline.svelte';
 import { kubernetesMessages } from './kubernetes-messages.ts';
@@ -175,10 +176,12 @@ function save(): void {
     </div>
     {#if secrets && app.info?.host === 'browser'}<p class="sm dim">{w('secretsInBrowser')}</p>{/if}
     {#if canSave && savedName === ''}
-      <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <pre class="mono" role="region" tabindex="0" aria-label={w('preview')} data-testid="manifests-preview"><ExactText
-          lines={run.preview(w('previewSecret')) + (run.isCut ? `\n${w('previewCut')}` : '')}
-        /></pre>
+      <ValueGate>
+        <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+        <pre class="mono" role="region" tabindex="0" aria-label={w('preview')} data-testid="manifests-preview"><ExactText
+            lines={run.preview(w('previewSecret')) + (run.isCut ? `\n${w('previewCut')}` : '')}
+          /></pre>
+      </ValueGate>
     {/if}
   </div>
   {#snippet footer()}

@@ -5,6 +5,7 @@ import AlignedDiff from './AlignedDiff.svelte';
 import DecodeNotes from './DecodeNotes.svelte';
 import { type DecodedDiff, MAX_SHOWN_BYTES } from './decoded-text.ts';
 import { valueMessages } from './messages.ts';
+import { useIsHidden } from './reveal.svelte.ts';
 
 interface Props {
   diff: DecodedDiff;
@@ -17,13 +18,16 @@ interface Props {
 
 const { diff, label, testid, isInline = false, equalText }: Props = $props();
 const w = useMessages(valueMessages);
+const isHidden = useIsHidden();
 </script>
 
-<DecodeNotes values={diff.sides.map(({ decoded }) => decoded)} />
+{#if !isHidden()}<DecodeNotes values={diff.sides.map(({ decoded }) => decoded)} />{/if}
 {#if diff.sides.some(({ isCut }) => isCut)}
   <p class="sm t-warn">{w('cut', { size: formatBytes(MAX_SHOWN_BYTES) })}</p>
 {/if}
-{#if diff.added + diff.removed > 0 || diff.stored !== undefined}
+{#if isHidden()}
+  <p class="sm dim" data-testid="value-hidden">{w('hiddenText')}</p>
+{:else if diff.added + diff.removed > 0 || diff.stored !== undefined}
   <AlignedDiff {diff} {label} {isInline} {testid} />
 {:else if diff.sides.some(({ isCredential }) => isCredential)}
   <p class="sm dim">{w('maskedCredential')}</p>

@@ -8,6 +8,7 @@ import { decoderOf } from './decoder-client.svelte.ts';
 import { Latest } from './latest.svelte.ts';
 import { valueMessages } from './messages.ts';
 import RevealButton from './RevealButton.svelte';
+import { useIsHidden, useReveal } from './reveal.svelte.ts';
 
 /** Null for a key that does not exist on that side. */
 type Side = (StoredValue & { clusterId: string }) | null;
@@ -22,8 +23,6 @@ interface Props {
   isInline?: boolean;
   /** Replaces the sentence for equal values. */
   equalText?: string | undefined;
-  /** Withholds a likely credential until it is revealed. */
-  masksCredentials?: boolean;
   /** Shows the numbers of added and removed lines. */
   hasCounts?: boolean;
   /** The sides follow their keys, so the previous difference stays until the next one is ready. */
@@ -38,17 +37,16 @@ const {
   testid,
   isInline = false,
   equalText,
-  masksCredentials = false,
   hasCounts = true,
   isLive = false,
 }: Props = $props();
 const w = useMessages(valueMessages);
 
 const pair = $derived([before, after]);
-let revealed = $state.raw<object | null>(null);
-const reveal = $derived(revealed === pair);
+const reveal = useReveal(() => pair);
+const isHidden = useIsHidden();
 const subject = $derived(
-  isLive && !reveal
+  isLive && !reveal.isOn
     ? pair.map((side) => side && `${side.clusterId} ${side.key.toHex()}`).join()
     : null,
 );
@@ -58,11 +56,13 @@ const diff = new Latest(
       (side) => side && { ...side, decoder: decoderOf(client, side.clusterId) },
     );
     void [from?.decoder.settings, to?.decoder.settings];
-    return decodedDiff(from, to, { reveal, masksCredentials });
+    return decodedDiff(from, to, { reveal: reveal.isOn });
   },
   () => subject,
 );
-const isSensitive = $derived(reveal || diff.value?.sides.some((side) => side.isSensitive));
+const isSensitive = $derived(
+  reveal.isOn || isHidden() || diff.value?.sides.some((side) => side.isSensitive),
+);
 </script>
 
 <div class="value-diff" class:inline={isInline}>
@@ -72,9 +72,9 @@ const isSensitive = $derived(reveal || diff.value?.sides.some((side) => side.isS
         <span class="added">+{diff.value.added}</span>
         <span class="t-danger">−{diff.value.removed}</span>
       {/if}
-      <span class="state dim ell">{isSensitive && !reveal ? w('masked') : ''}</span>
+      <span class="state dim ell">{isSensitive && !reveal.isOn ? w(isHidden() ? 'valuesHidden' : 'masked') : ''}</span>
       {#if isSensitive}
-        <RevealButton isRevealed={reveal} onchange={(on) => (revealed = on ? pair : null)} />
+        <RevealButton isRevealed={reveal.isOn} onchange={(isOn) => (reveal.isOn = isOn)} />
       {/if}
     </p>
   {/if}

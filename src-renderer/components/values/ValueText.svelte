@@ -9,6 +9,7 @@ import { decoderOf } from './decoder-client.svelte.ts';
 import { Latest } from './latest.svelte.ts';
 import { valueMessages } from './messages.ts';
 import RevealButton from './RevealButton.svelte';
+import { useIsHidden, useReveal } from './reveal.svelte.ts';
 
 interface Props {
   client: ContractClient;
@@ -16,40 +17,32 @@ interface Props {
   key: Uint8Array;
   value: Uint8Array;
   modRevision?: number | undefined;
-  /** Withholds a likely credential until it is revealed. */
-  masksCredentials?: boolean;
   testid?: string | undefined;
 }
 
-const {
-  client,
-  clusterId,
-  key,
-  value,
-  modRevision,
-  masksCredentials = false,
-  testid,
-}: Props = $props();
+const { client, clusterId, key, value, modRevision, testid }: Props = $props();
 const w = useMessages(valueMessages);
 
 const item = $derived({ key, value, modRevision });
-let revealed = $state.raw<object | null>(null);
-const reveal = $derived(revealed === item);
+const reveal = useReveal(() => item);
+const isHidden = useIsHidden();
 const shown = new Latest(() => {
   const decoder = decoderOf(client, clusterId);
   void decoder.settings;
-  return decodedLines(decoder, item, { reveal, masksCredentials });
+  return decodedLines(decoder, item, { reveal: reveal.isOn });
 });
 const text = $derived(shown.value?.lines.join('\n') ?? '');
 </script>
 
-{#if reveal || shown.value?.isSensitive}
+{#if reveal.isOn || isHidden() || shown.value?.isSensitive}
   <p class="secret sm dim">
-    <span>{reveal ? '' : w('masked')}</span>
-    <RevealButton isRevealed={reveal} onchange={(on) => (revealed = on ? item : null)} />
+    <span>{reveal.isOn ? '' : w(isHidden() ? 'valuesHidden' : 'masked')}</span>
+    <RevealButton isRevealed={reveal.isOn} onchange={(isOn) => (reveal.isOn = isOn)} />
   </p>
 {/if}
-{#if shown.error !== undefined}
+{#if isHidden()}
+  <p class="say sm dim" data-testid="value-hidden">{w('hiddenText')}</p>
+{:else if shown.error !== undefined}
   <p class="say sm t-danger" role="alert">{w('failed', { error: errorText(shown.error) })}</p>
 {:else if shown.value !== undefined}
   <DecodeNotes values={[shown.value.decoded]} />

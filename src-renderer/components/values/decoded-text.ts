@@ -36,17 +36,16 @@ export interface LineOptions extends DecodeOptions {
   plain?: ((value: Uint8Array) => Promise<string[]>) | undefined;
   /** Uses `plain` even for a value that could be decoded, unless that would expose masked data. */
   isRaw?: boolean | undefined;
-  /** Withholds a likely credential until it is revealed, as lists do. */
-  masksCredentials?: boolean | undefined;
 }
 
+/** A likely credential is withheld until it is revealed, as in the lists. */
 export async function decodedLines(
   decoder: DecoderClient,
   item: StoredValue,
-  { masksCredentials = false, ...options }: LineOptions = {},
+  options: LineOptions = {},
 ): Promise<DecodedLines> {
   const shown = await unguardedLines(decoder, item, options);
-  if (!masksCredentials || options.reveal || shown.isSensitive) return shown;
+  if (options.reveal || shown.isSensitive) return shown;
   if (!showsCredential(item, shown)) return shown;
   return {
     ...shown,

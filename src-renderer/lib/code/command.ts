@@ -13,7 +13,16 @@ export const SHELL_NAMES: Readonly<Record<Shell, string>> = {
 };
 
 /** Renders text for a shell. Returns null if that shell cannot express it exactly. */
-export type ShellText = (shell: Shell) => string | null;
+export interface ShellText {
+  (shell: Shell): string | null;
+  /** Whether the text contains the value of a key, which "Hide values" must hide. */
+  readonly hasValue?: boolean;
+}
+
+/** Records whether a command contains the value of a key. */
+export function markValue(text: ShellText, hasValue: boolean): ShellText {
+  return Object.assign((shell: Shell) => text(shell), { hasValue });
+}
 
 export function inShell(command: Command): ShellText {
   return (shell) => commandFor(shell, command);
@@ -21,10 +30,14 @@ export function inShell(command: Command): ShellText {
 
 /** Joins commands, one per line. */
 export function linesOf(texts: readonly ShellText[]): ShellText {
-  return (shell) => {
+  const joined: ShellText = (shell) => {
     const lines = texts.map((text) => text(shell));
     return lines.includes(null) ? null : lines.join('\n');
   };
+  return markValue(
+    joined,
+    texts.some(({ hasValue }) => hasValue),
+  );
 }
 
 /** Returns the shell that commands are written for. On Windows, bash is usually Git Bash. */

@@ -2,7 +2,7 @@ import { type Command, commandFor } from '#common/shell/command.ts';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import type { Comparison, KeyAction, Transaction } from './actions.ts';
-import { inShell, type ShellText } from './command.ts';
+import { inShell, markValue, type ShellText } from './command.ts';
 import { pemFiles } from './pem-files.ts';
 
 /** A subcommand with its flags, and its arguments. */
@@ -91,13 +91,21 @@ export function invocationCommand(invocation: Invocation, settings: ClientSettin
   const { words, args } = invocation;
   const dashes = args.some(startsWithDash) ? ['--'] : [];
   const plain = { words: [...program(settings), ...words, ...dashes, ...args] };
-  if (!['get', 'put', 'del'].includes(words[0] ?? '')) return firstPossible([plain], settings);
+  if (!['get', 'put', 'del'].includes(words[0] ?? ''))
+    return markValue(firstPossible([plain], settings), hasValue(invocation));
   const asTxn = txnVariant({ compare: [], success: [invocation], failure: [] }, settings);
-  return firstPossible([plain, asTxn], settings);
+  return markValue(firstPossible([plain, asTxn], settings), hasValue(invocation));
 }
 
 export function txnCommand(txn: TxnInput, settings: ClientSettings): ShellText {
-  return firstPossible([txnVariant(txn, settings)], settings);
+  const comparesValue = txn.compare.some(({ target }) => target === 'value');
+  const text = firstPossible([txnVariant(txn, settings)], settings);
+  return markValue(text, comparesValue || [...txn.success, ...txn.failure].some(hasValue));
+}
+
+/** The proposal of an election is stored as a value too. */
+function hasValue({ words: [name] }: Invocation): boolean {
+  return name === 'put' || name === 'elect';
 }
 
 /** `etcdctl watch` runs the words after `--` as a program, so `--` cannot protect a key that starts with a dash. */

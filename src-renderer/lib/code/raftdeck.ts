@@ -6,7 +6,7 @@ import type { ClusterKind } from '#contract/clusters/summary.ts';
 import type { BulkAction, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { MAX_COMMAND_KEYS } from '#contract/keys/bulk-limits.ts';
 import { equalBytes, utf8Decode } from '../bytes.ts';
-import { inShell, type ShellText } from './command.ts';
+import { inShell, markValue, type ShellText } from './command.ts';
 import { operands } from './etcdctl.ts';
 import { rangesOf } from './reads.ts';
 
@@ -55,7 +55,8 @@ export function createCommand(
   value: Uint8Array,
   ttlSeconds: number,
 ): ShellText {
-  return keysCommand(target, 'put', ['--ttl', `${ttlSeconds}`, '--if-rev', '0'], [key, value]);
+  const flags = ['--ttl', `${ttlSeconds}`, '--if-rev', '0'];
+  return markValue(keysCommand(target, 'put', flags, [key, value]), true);
 }
 
 export function undoCommand(target: CommandTarget, id: string): ShellText {

@@ -169,6 +169,11 @@ export const en = {
   'cluster.copyEndpoints': 'Copy endpoints',
 
   'settings.title': 'Settings',
+  'settings.hideValues': 'Hide values',
+  'settings.showValues': 'Show values',
+  'settings.hideValuesText':
+    'No view shows a value until you reveal it, so that you can share your screen.',
+  'settings.valuesHidden': 'Values hidden',
   'settings.theme': 'Theme',
   'settings.themeSystem': 'System',
   'settings.themeLight': 'Light',

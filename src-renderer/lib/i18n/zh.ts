@@ -153,6 +153,10 @@ export const zh: Translation<typeof en> = {
   'cluster.copyEndpoints': '复制端点',
 
   'settings.title': '设置',
+  'settings.hideValues': '隐藏值',
+  'settings.showValues': '显示值',
+  'settings.hideValuesText': '在你选择显示之前，所有视图都不显示值，便于共享屏幕。',
+  'settings.valuesHidden': '值已隐藏',
   'settings.theme': '主题',
   'settings.themeSystem': '跟随系统',
   'settings.themeLight': '浅色',

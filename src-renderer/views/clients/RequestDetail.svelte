@@ -101,7 +101,7 @@ const facts = $derived(
   {/snippet}
   {#each row.reasons as reason}
     <Notice tone="warn" testid="request-reason">
-      <span class="reason">{inLanguage(reasonText(reason), app.i18n.language)}</span>
+      <span class="reason">{inLanguage(reasonText(reason, app.hidesValues), app.i18n.language)}</span>
     </Notice>
   {:else}
     {#if row.result.kind === 'error'}

@@ -11,7 +11,7 @@ import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { putIf } from '#lib/code/actions.ts';
 import { type CommandTarget, createCommand } from '#lib/code/raftdeck.ts';
-import { useMessages } from '#lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import type { CreateForm } from './create-form.svelte.ts';
 import { commandChoice } from './detail/command-choice.ts';
 import { guessLanguage } from './detail/content.ts';
@@ -46,6 +46,7 @@ const {
   onopen,
   onclose,
 }: Props = $props();
+const app = useApp();
 const w = useMessages(keysMessages);
 const writeText = useMessages(writeMessages);
 const detailText = useMessages(keyDetailMessages);
@@ -150,7 +151,9 @@ function onkeydown(event: KeyboardEvent): void {
       {#if valueError !== null}
         <p class="xs t-danger" role="alert" data-testid="create-value-error">{valueError}</p>
       {:else if checked.found !== null}
-        {@const { line, message } = checked.found}
+        {@const { line } = checked.found}
+        <!-- A parser's message can quote the value. -->
+        {@const message = app.hidesValues ? '…' : checked.found.message}
         <p class="xs t-warn" role="status" data-testid="create-issue">
           {detailText('issueLine', { language: kindLabel(detailText, language), line, message })}
         </p>

@@ -101,13 +101,15 @@ const wishes = $derived<ColumnWishes>({
   ...needs,
   // The detail pane shows the numbers of the open key.
   wanted: {
-    value: mode.columns.value,
-    size: mode.columns.size && !isTree,
+    value: !app.hidesValues,
+    size: mode.showsSizes && !isTree,
     modRevision: model.hasRevisions && !isOpen,
     version: model.hasRevisions && !isOpen && !isTree,
   },
   required: [
-    ...(results.query.inValues && scan.plan?.inValues ? (['value'] as const) : []),
+    ...(results.query.inValues && scan.plan?.inValues && !app.hidesValues
+      ? (['value'] as const)
+      : []),
     ...(results.order === null ? [] : [results.order.by]),
   ],
   isTree,

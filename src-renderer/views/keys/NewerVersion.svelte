@@ -46,7 +46,7 @@ onMount(() => {
   </Notice>
   {#if after !== null}
     <div class="diff">
-      <ValueDiff {client} {before} {after} label={w('writtenMeanwhile')} hasCounts={false} masksCredentials isLive testid="newer-diff" />
+      <ValueDiff {client} {before} {after} label={w('writtenMeanwhile')} hasCounts={false} isLive testid="newer-diff" />
     </div>
   {/if}
   <!-- Below the diff, this cannot appear under a pointer that was about to click the dialog's own button. -->

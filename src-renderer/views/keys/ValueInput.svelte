@@ -1,4 +1,6 @@
 <script lang="ts">
+import ValueGate from '#components/values/ValueGate.svelte';
+
 interface Props {
   value: string;
   label: string;
@@ -27,21 +29,23 @@ const id = $props.id();
 </script>
 
 <label for={id} class={withLabel ? 'field-label' : 'sr-only'}>{label}</label>
-<textarea
-  bind:this={element}
-  bind:value
-  {id}
-  {rows}
-  {onkeydown}
-  class="mono"
-  class:boxed={rows !== undefined}
-  class:fill={rows === undefined}
-  aria-invalid={invalid ? 'true' : undefined}
-  spellcheck="false"
-  autocapitalize="off"
-  autocomplete="off"
-  data-testid={testid}
-></textarea>
+<ValueGate hasValue={value !== ''}>
+  <textarea
+    bind:this={element}
+    bind:value
+    {id}
+    {rows}
+    {onkeydown}
+    class="mono"
+    class:boxed={rows !== undefined}
+    class:fill={rows === undefined}
+    aria-invalid={invalid ? 'true' : undefined}
+    spellcheck="false"
+    autocapitalize="off"
+    autocomplete="off"
+    data-testid={testid}
+  ></textarea>
+</ValueGate>
 
 <style>
   textarea {

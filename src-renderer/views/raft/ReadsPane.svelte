@@ -1,15 +1,16 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { errorText, localize } from '#api/client.ts';
+import { plainPreview } from '#common/values/preview.ts';
 import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
-import ExactText from '#components/ExactText.svelte';
 import Notice from '#components/Notice.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
+import PreviewText from '#components/values/PreviewText.svelte';
 import type { ConsistencyView } from '#contract/raft/reads.ts';
-import { displayShort } from '#lib/bytes.ts';
+import { typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import {
   findInconsistentNodes,
@@ -23,7 +24,6 @@ import { scenarioMessages } from './scenario-messages.ts';
 const { model, refusal }: { model: ReadsModel; refusal: string } = $props();
 const w = useMessages(scenarioMessages);
 
-const MAX_VALUE_CHARS = 24;
 const view = $derived(model.view);
 const newest = $derived(view === null ? 0 : newestOf(view));
 const verdict = $derived(view === null ? null : findInconsistentNodes(view));
@@ -55,7 +55,7 @@ const columns: Columns<Member> = $derived([
       {#if read.value === null}
         <span class="faint">{w('noValue')}</span>
       {:else}
-        <span class="mono ell" class:t-warn={isStale}><ExactText shown={displayShort(read.value, MAX_VALUE_CHARS)} /></span>
+        <span class="mono ell" class:t-warn={isStale}><PreviewText preview={plainPreview(typedBytes(model.key), read.value)} /></span>
       {/if}
       {#if isStale}<span class="t-warn xs" title={w('staleTitle')}>{w('stale')}</span>{/if}
     </span>

@@ -9,6 +9,7 @@ import StreamFoot from '#components/lists/StreamFoot.svelte';
 import SampleButton from '#components/sample/SampleButton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayBytes, displayShort, utf8Encode } from '#lib/bytes.ts';
+import { markValue } from '#lib/code/command.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
@@ -54,7 +55,8 @@ const example = $derived.by(() => {
   if (cluster.readOnly || cluster.guarded || session.readableRanges) return null;
   if (target.scope !== 'prefix' || target.only === 'delete') return null;
   const key = new Uint8Array([...target.key, ...utf8Encode('example')]);
-  return toEtcdctl({ kind: 'put', key, value: utf8Encode('hello') }, cluster);
+  // The example's value is not one of the cluster, so it is never hidden.
+  return markValue(toEtcdctl({ kind: 'put', key, value: utf8Encode('hello') }, cluster), false);
 });
 const waiting = $derived.by(() => {
   const { scope, key } = target;

@@ -11,6 +11,7 @@ import { writeMessages } from '#components/overlays/write-messages.ts';
 import { valueMessages } from '#components/values/messages.ts';
 import PreviewText from '#components/values/PreviewText.svelte';
 import RevealButton from '#components/values/RevealButton.svelte';
+import { provideReveal, useIsHidden } from '#components/values/reveal.svelte.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { useAccess } from '#lib/access.svelte.ts';
@@ -68,6 +69,8 @@ const detailMessages = useMessages(keyDetailMessages);
 const valueText = useMessages(valueMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
+provideReveal(() => isRevealed);
+const isHidden = useIsHidden();
 
 /** A longer diff scrolls in its own box. The lines that name the edited item must not push the edit out of that. */
 const MAX_INLINE_ROWS = { alone: 16, withItem: 40 };
@@ -83,7 +86,7 @@ const proposal = $derived(held?.proposal ?? null);
 const isDoubtful = $derived(held?.isDoubtful === true);
 const theirChanges = $derived(held === null ? [] : describeChanges(draft.key, held));
 const displaced = $derived(
-  held && isDoubtful && (isRevealed || !draft.hasSecrets)
+  held && isDoubtful && !isHidden() && (isRevealed || !draft.hasSecrets)
     ? findDisplacedEdit(draft.text, held)
     : null,
 );
@@ -160,7 +163,7 @@ function confirm(isOn: boolean): void {
     {#if draft.mayBeSaved}<span class="t-warn">{w('mayBeSaved')}</span>{/if}
     {#if proposal?.isChanged === false}<span class="dim" data-testid="change-merges">{w('hasEdit')}</span>
     {:else if proposal !== null && !isDoubtful}<span class="dim" data-testid="change-merges">{w('noOverlap')}</span>{/if}
-    {#if isSecret || hasCredentials}<RevealButton {isRevealed} onchange={onreveal} />{/if}
+    {#if isSecret || hasCredentials || isRevealed || (isHidden() && kind !== 'delete')}<RevealButton {isRevealed} onchange={onreveal} />{/if}
     {#if !canMerge}
       <Button size="sm" variant="quiet" disabled={isSaving} testid="change-open" onclick={onopen}>
         {w(proposal !== null ? 'merge' : 'open')}
@@ -191,7 +194,7 @@ function confirm(isOn: boolean): void {
       <Button size="sm" variant="danger" testid="change-rebase" onclick={onrebase}>{overwriteLabel}</Button>
     </div>
   {:else if save.kind === 'invalid'}
-    <p class="t-danger" role="alert" data-testid="change-invalid">{errorText(save.error)}</p>
+    <p class="t-danger" role="alert" data-testid="change-invalid">{isHidden() ? w('invalid') : errorText(save.error)}</p>
   {:else if !bytes.ok && kind !== 'delete'}
     <p class="t-danger">{w('invalid')}</p>
   {/if}
@@ -218,7 +221,9 @@ function confirm(isOn: boolean): void {
     <p class="dim">{valueText('masked')}</p>
   {:else if rows.length > 0}
     {#if checked.found !== null && draft.message === null}
-      {@const { line, message } = checked.found}
+      {@const { line } = checked.found}
+      <!-- A parser's message can quote the value. -->
+      {@const message = isHidden() ? '…' : checked.found.message}
       <p class="t-warn" data-testid="change-issue">
         {detailMessages('issueLine', { language: kindLabel(detailMessages, draft.checkedAs), line, message })}
       </p>

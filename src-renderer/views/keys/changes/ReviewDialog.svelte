@@ -45,13 +45,18 @@ const props: Props = $props();
 // A save can outlive this component, so these props are read only once.
 const { model, review, cluster, preferences } = untrack(() => ({ ...props }));
 const app = useApp();
+const { hidesValues } = $derived(app);
 const w = useMessages(keyChangesMessages);
 const viewMessages = useMessages(keysMessages);
 
 const { editor } = review;
 const { changed } = $derived(editor);
 const { stop, error, savedKeys, needsMerge } = $derived(review);
-const revealed = new SvelteSet<Draft>();
+/** Switching "Hide values" hides the revealed drafts again. */
+const revealed = $derived.by(() => {
+  void hidesValues;
+  return new SvelteSet<Draft>();
+});
 /** The changes that were discarded here. The dialog offers their Undo itself, because it covers the toasts. */
 let discarded = $state.raw<readonly DraftRecord[]>([]);
 /** The drafts whose unfinished merge was discarded here, each with its earlier state. */

@@ -3,6 +3,7 @@
 import Button from '#components/controls/Button.svelte';
 import AlignedDiff from '#components/values/AlignedDiff.svelte';
 import { valueMessages } from '#components/values/messages.ts';
+import { useIsHidden } from '#components/values/reveal.svelte.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { diffTexts } from '#lib/text/aligned-diff.ts';
@@ -24,6 +25,7 @@ const { held, changes, isOutdated, isMasked }: Props = $props();
 const t = useT();
 const w = useMessages(keyChangesMessages);
 const valueText = useMessages(valueMessages);
+const isHidden = useIsHidden();
 
 /** The maximum number of rendered fields. */
 const MAX_FIELDS = 500;
@@ -76,12 +78,13 @@ function centreNearest(list: HTMLElement): void {
   <div class="fields mono" class:has-lines={hasLines} role="region" tabindex="0" aria-label={title} data-testid="their-fields" {@attach centreNearest}>
     {#if first > 0}<p class="note more faint">{t('common.moreRows', { n: first })}</p>{/if}
     {#each changes.slice(first, first + MAX_FIELDS) as { name, maskedName, line, from, to, isMoved }, i (i)}
-      {@const isHidden = isMasked && maskedName !== null}
+      {@const isSecret = isMasked && maskedName !== null}
       <div class="field" data-testid="their-field">
         <span class="line faint">{hasLines ? line : ''}</span>
-        <span class:name={hasNames}>{displayText(isHidden ? maskedName : name)}</span>
+        <span class:name={hasNames}>{displayText(isSecret ? maskedName : name)}</span>
         <span class="values">
-          {#if isHidden}<span class="note faint">{valueText('maskedPreview')}</span>
+          {#if isHidden()}<span class="note faint">{valueText('hiddenPreview')}</span>
+          {:else if isSecret}<span class="note faint">{valueText('maskedPreview')}</span>
           {:else if isMoved}<span class="note faint">{w('fieldMoved')}</span> {displayText(to ?? '')}
           {:else}
             {#if from === null}<span class="note faint">{w('fieldAdded')}</span>

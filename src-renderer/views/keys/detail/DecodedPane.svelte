@@ -33,11 +33,23 @@ interface Props {
   typing?: ViewerTyping | undefined;
   onescape?: (() => void) | undefined;
   onhex: () => void;
+  onreveal: (isRevealed: boolean) => void;
   ondialog: (dialog: 'schemas' | 'encryption') => void;
 }
 
-const { decoding, kind, isBinary, wrap, memory, match, typing, onescape, onhex, ondialog }: Props =
-  $props();
+const {
+  decoding,
+  kind,
+  isBinary,
+  wrap,
+  memory,
+  match,
+  typing,
+  onescape,
+  onhex,
+  onreveal,
+  ondialog,
+}: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const shared = useMessages(valueMessages);
 const w = useMessages(decoderMessages);
@@ -100,7 +112,7 @@ const title = $derived.by(() => {
       <CopyButton {text} label={w(decoded?.language === 'json' ? 'copyJson' : 'copyYaml')} testid="value-copy" />
     {/if}
     {#if isSensitive}
-      <RevealButton {isRevealed} onchange={(on) => decoding.reveal(on)} />
+      <RevealButton {isRevealed} onchange={onreveal} />
     {/if}
   </div>
 {/if}

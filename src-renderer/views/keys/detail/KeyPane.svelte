@@ -106,10 +106,12 @@ const changesMessages = useMessages(keyChangesMessages);
 const [clusterId, ownBrowser] = untrack(() => [cluster.id, browser] as const);
 const refresh = () => void ownBrowser.refresh();
 const hasHistory = $derived(app.cluster === null || can(app.cluster, 'history'));
-const model = untrack(() => new DetailModel(browser, clusterId, app.workspace.of(cluster)));
+const model = untrack(
+  () => new DetailModel(browser, clusterId, app.workspace.of(cluster), () => app.hidesValues),
+);
 const { decoding } = model;
 const { opened, editor } = ownBrowser;
-const { tab, key, detail, draft, text, content, kind, isGone } = $derived(model);
+const { tab, key, detail, draft, text, content, kind, isGone, withheldBy } = $derived(model);
 const absence = $derived(opened.isDeleted ? 'detailGone' : 'detailMissing');
 const typeAhead = new TypeAhead();
 /** The key whose editor `typeAhead` is waiting for. */
@@ -218,7 +220,8 @@ export function edit(): void {
     app.toasts.failed(editRefusal ?? '', undefined, { key: key ?? undefined });
   else if (outcome === 'begun') begun = draft;
   const isLoading = outcome === 'awaited' && !isGone && opened.state.kind !== 'failed';
-  const hasEditor = outcome !== null && draft?.merge === null && !model.isDraftMasked;
+  const hasEditor =
+    outcome !== null && draft?.merge === null && !model.isDraftMasked && withheldBy === null;
   if (draft === null ? isLoading : hasEditor) focusEditor(draft && typing.selectionIn(draft));
   else typeAhead.cancel();
   if (outcome !== null && draft !== null) onedit(draft.key);
@@ -281,7 +284,8 @@ function choose(next: ViewKind | 'auto'): void {
 />
 
 {#snippet viewer()}
-  {#if draft !== null && !model.isDraftMasked && tab === 'value' && draft.merge === null}
+  {#if model.canHide && !decoding.isSensitive}<RevealButton isRevealed onchange={() => model.reveal(false)} />{/if}
+  {#if draft !== null && withheldBy === null && !model.isDraftMasked && tab === 'value' && draft.merge === null}
     {#if !draft.isChanged}
       <Button variant="quiet" size="sm" testid="draft-stop" onclick={() => leaveDraft(draft)}>{w('stopEditing')}</Button>
     {/if}
@@ -389,6 +393,15 @@ function choose(next: ViewKind | 'auto'): void {
             {onback}
           />
         {/key}
+      {:else if withheldBy !== null}
+        {@const isHidden = withheldBy === 'setting'}
+        <EmptyState
+          title={valueText(isHidden ? 'valuesHidden' : 'masked')}
+          text={valueText(isHidden ? 'hiddenText' : 'maskedCredential')}
+          testid="value-hidden"
+        >
+          <RevealButton isRevealed={false} onchange={() => model.reveal(true)} />
+        </EmptyState>
       {:else if model.isDraftMasked}
         <EmptyState title={valueText('masked')} text={w('draftMasked')} testid="draft-masked">
           <RevealButton isRevealed={false} onchange={() => (model.revealedDraft = draft)} />
@@ -424,6 +437,7 @@ function choose(next: ViewKind | 'auto'): void {
             {typing}
             onescape={() => (draft === null ? onback() : leaveDraft(draft))}
             onhex={() => choose('hex')}
+            onreveal={(isOn) => model.reveal(isOn)}
           />
         {/key}
       {:else if isGone && !hasHistory}

@@ -6,6 +6,7 @@ import DeletedLease from '#components/leases/DeletedLease.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import DiffBody from '#components/values/DiffBody.svelte';
 import RevealButton from '#components/values/RevealButton.svelte';
+import { useIsHidden, useReveal } from '#components/values/reveal.svelte.ts';
 import { useMessages } from '#lib/context.ts';
 import type { KeyHistory } from './key-history.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
@@ -19,6 +20,16 @@ interface Props {
 const { history, client, clusterId }: Props = $props();
 const w = useMessages(keyDetailMessages);
 const { key, entry, comparison } = $derived(history);
+const reveal = useReveal(
+  () => comparison.kind === 'ready' && `${comparison.from} ${comparison.to}`,
+);
+const isHidden = useIsHidden();
+const isRevealed = $derived(!isHidden() && comparison.kind === 'ready' && comparison.isRevealed);
+
+function setRevealed(isOn: boolean): void {
+  reveal.isOn = isOn;
+  history.reveal(isOn);
+}
 
 const comparedText = $derived.by(() => {
   if (comparison.kind !== 'ready') return '';
@@ -41,10 +52,12 @@ const comparedText = $derived.by(() => {
     <span class="dim ell" role="status" data-testid="history-compared">
       {comparedText}
     </span>
-    <span class="t-put">+{comparison.added}</span>
-    <span class="t-danger">−{comparison.removed}</span>
-    {#if comparison.sides.some((side) => side.isSensitive)}
-      <RevealButton isRevealed={comparison.isRevealed} onchange={(on) => history.reveal(on)} />
+    {#if !comparison.sides.some((side) => side.isCredential)}
+      <span class="t-put">+{comparison.added}</span>
+      <span class="t-danger">−{comparison.removed}</span>
+    {/if}
+    {#if isRevealed || isHidden() || comparison.sides.some((side) => side.isSensitive)}
+      <RevealButton {isRevealed} onchange={setRevealed} />
     {/if}
   </div>
   <DiffBody

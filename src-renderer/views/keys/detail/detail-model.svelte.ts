@@ -1,3 +1,5 @@
+import { isMaskedInLists, textPreview } from '#common/values/preview.ts';
+import { Reveal } from '#components/values/reveal.svelte.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { memoryStorage, type TextStorage } from '#lib/text-storage.ts';
@@ -14,12 +16,21 @@ export class DetailModel {
   /** The draft that may show its secret data. The pane clears it when another key is opened. */
   revealedDraft = $state.raw<Draft | null>(null);
   readonly decoding: Decoding;
+  readonly #hidesValues: () => boolean;
+  readonly #reveal: Reveal;
   readonly #browser: KeyBrowser;
   readonly #memory: ViewerMemory;
   /** The key to edit as soon as its value has loaded. */
   #awaited: Uint8Array | null = null;
 
-  constructor(browser: KeyBrowser, clusterId: string, workspace: TextStorage = memoryStorage()) {
+  constructor(
+    browser: KeyBrowser,
+    clusterId: string,
+    workspace: TextStorage = memoryStorage(),
+    hidesValues: () => boolean = () => false,
+  ) {
+    this.#hidesValues = hidesValues;
+    this.#reveal = new Reveal(hidesValues, () => `${this.tab} ${browser.past} ${this.text}`);
     this.#browser = browser;
     this.decoding = new Decoding(browser.editor.decoder, () => browser.opened.detail);
     this.#memory = new ViewerMemory(workspace, clusterId);
@@ -47,6 +58,28 @@ export class DetailModel {
     this.draft?.hasSecrets === true && this.draft !== this.revealedDraft,
   );
 
+  /** Whether the list masks the value as a likely credential. The decoder masks a Kubernetes Secret in parts instead. */
+  readonly #isCredential: boolean = $derived.by(() => {
+    const { stored, decoded, isSensitive } = this.decoding;
+    if (stored === null || isSensitive) return false;
+    if (decoded === null) return isMaskedInLists(stored.key, stored.value);
+    return (
+      decoded.format === 'protobuf' && textPreview(stored.key, decoded.text ?? '').kind === 'masked'
+    );
+  });
+
+  /** Why the value and its draft wait for `reveal`, or null if they are shown. */
+  readonly withheldBy: 'setting' | 'mask' | null = $derived.by(() => {
+    if (this.#reveal.isOn || (this.detail === null && this.draft === null)) return null;
+    if (this.#hidesValues()) return 'setting';
+    return this.draft === null && this.#isCredential ? 'mask' : null;
+  });
+
+  /** Whether the user has revealed a value that `reveal` can withhold again. */
+  readonly canHide: boolean = $derived.by(
+    () => this.#reveal.isOn && (this.#hidesValues() || (this.draft === null && this.#isCredential)),
+  );
+
   readonly #stored: Content | null = $derived(
     this.detail === null ? null : inspectContent(this.detail.value),
   );
@@ -67,6 +100,7 @@ export class DetailModel {
 
   /** Why the value cannot be edited as it is shown. An object that is stored as JSON is edited as that JSON. */
   readonly editRefusal: 'revealToEdit' | 'useKubectl' | null = $derived.by(() => {
+    if (this.withheldBy === 'setting') return 'revealToEdit';
     if (this.draft !== null) return null;
     if (this.kind === 'kubernetes' && this.content?.text === null) return 'useKubectl';
     return this.decoding.hidesBytes ? 'revealToEdit' : null;
@@ -84,6 +118,8 @@ export class DetailModel {
     if (detail === null || isPending) return 'awaited';
     if (this.editRefusal !== null) return 'refused';
     this.tab = 'value';
+    // Editing reveals a credential, but only Reveal overrides "Hide values".
+    if (!this.#hidesValues()) this.#reveal.isOn = true;
     if (draft !== null) return 'open';
     this.revealedDraft = this.#browser.editor.begin(detail, this.kind, this.#message);
     return this.revealedDraft === null ? 'full' : 'begun';
@@ -99,7 +135,15 @@ export class DetailModel {
   adopt(draft: Draft): boolean {
     if (!this.#browser.editor.add([draft])) return false;
     this.revealedDraft = draft;
+    this.#reveal.isOn = true;
     return true;
+  }
+
+  /** Shows or withholds the open value, together with its secret data and its draft. */
+  reveal(isRevealed: boolean): void {
+    this.#reveal.isOn = isRevealed;
+    this.decoding.reveal(isRevealed);
+    this.revealedDraft = isRevealed ? this.draft : null;
   }
 
   get #message(): { type: string; json: string } | undefined {

@@ -2,6 +2,7 @@
 import PreviewText from '#components/values/PreviewText.svelte';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
+import { useApp } from '#lib/context.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { excerptOf } from '../search/query.ts';
 import { draftPreview } from './draft-preview.ts';
@@ -17,6 +18,7 @@ interface Props {
 
 /** The start of a value, its unsaved change or the match of a search, in the list and in the tree. */
 const { model, row, found = null }: Props = $props();
+const app = useApp();
 const { browser, previews } = $derived(model);
 
 const stored = $derived.by(() => {
@@ -43,7 +45,7 @@ const excerpt = $derived(unsaved === null ? found : unsaved.change);
   class:unsaved={unsaved !== null}
   data-testid="key-row-value"
 >
-  {#if excerpt !== null && preview !== null && preview.kind !== 'masked'}
+  {#if excerpt !== null && !app.hidesValues && preview !== null && preview.kind !== 'masked'}
     {@const { before, match, after } = excerptOf(excerpt)}
     <span class="excerpt"
       ><span class="ell before"><bdi dir="ltr">{before}</bdi></span><mark class="ell">{match}</mark><span

@@ -7,8 +7,7 @@ export const DEFAULT_SEPARATOR = '/';
 const FORMER_SHARE = 0.5;
 
 export type ListKind = 'flat' | 'tree';
-export type OptionalColumn = 'value' | 'size';
-export type Columns = Readonly<Record<OptionalColumn | 'modRevision' | 'version', boolean>>;
+export type Columns = Readonly<Record<'value' | 'size' | 'modRevision' | 'version', boolean>>;
 
 /** The list preferences for one cluster, stored on this machine. */
 export class ListMode {
@@ -31,13 +30,7 @@ export class ListMode {
     return typeof separator === 'string' && separator !== '' ? separator : DEFAULT_SEPARATOR;
   });
 
-  // Earlier versions stored `value: false` as their default, so that field is not a choice of the user.
-  readonly #showsValue: boolean = $derived.by(() => this.#entry.fields.hidesValues !== true);
-  readonly #showsSize: boolean = $derived.by(() => this.#entry.fields.size === true);
-  readonly columns: Record<OptionalColumn, boolean> = $derived({
-    value: this.#showsValue,
-    size: this.#showsSize,
-  });
+  readonly showsSizes: boolean = $derived.by(() => this.#entry.fields.size === true);
 
   /** The list's share of the width while a key is open, or null for the width that its names need. */
   readonly share: number | null = $derived.by(() => {
@@ -54,9 +47,8 @@ export class ListMode {
     if (separator !== '') this.#entry.setFields({ separator });
   }
 
-  toggleColumn(column: OptionalColumn): void {
-    const { value, size } = this.columns;
-    this.#entry.setFields(column === 'size' ? { size: !size } : { hidesValues: value });
+  toggleSizes(): void {
+    this.#entry.setFields({ size: !this.showsSizes });
   }
 
   setShare(share: number | null): void {

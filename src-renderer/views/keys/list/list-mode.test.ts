@@ -10,18 +10,11 @@ test('the list mode is remembered per cluster', () => {
   mode.setSeparator('::');
   mode.setSeparator('');
   mode.setShare(0.3);
-  mode.toggleColumn('size');
-  mode.toggleColumn('value');
+  mode.toggleSizes();
   const again = new ListMode(store, 'a');
   expect([again.kind, again.separator]).toEqual(['tree', '::']);
-  expect([again.share, again.columns]).toEqual([0.3, { value: false, size: true }]);
+  expect([again.share, again.showsSizes]).toEqual([0.3, true]);
   expect(new ListMode(store, 'b').kind).toBe('flat');
-});
-
-test('values are shown despite the default that an earlier version stored', () => {
-  const store = memoryStorage();
-  store.setItem('raftdeck.keys-list.a', '{"kind":"tree","value":false}');
-  expect(new ListMode(store, 'a').columns.value).toBe(true);
 });
 
 test('the list is sized by its names despite the share that an earlier version stored by default', () => {

@@ -4,11 +4,10 @@ import TextField from '#components/controls/TextField.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import Popover from '#components/overlays/Popover.svelte';
 import { displayBytes } from '#lib/bytes.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import type { KeysActions } from '../keys-actions.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import BookmarkList from '../list/BookmarkList.svelte';
-import type { OptionalColumn } from '../list/list-mode.svelte.ts';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import { keysMessages } from '../messages.ts';
 import { keysPastMessages } from '../past/messages.ts';
@@ -27,6 +26,7 @@ interface Props {
 /** The ⋯ menu of the view, and the popovers that it opens. None of its items changes the listed keys. */
 const { model, actions, hasTransactions, refusal }: Props = $props();
 const app = useApp();
+const t = useT();
 const w = useMessages(keysMenuMessages);
 const viewMessages = useMessages(keysMessages);
 const pastMessages = useMessages(keysPastMessages);
@@ -71,8 +71,12 @@ const compare: MenuItem = $derived({
   },
 });
 const settings: MenuItem[] = $derived([
-  { ...columnItem('value'), separated: true },
-  columnItem('size'),
+  {
+    id: 'column-size',
+    label: w(mode.showsSizes ? 'hideSizes' : 'showSizes'),
+    icon: 'columns',
+    run: toggleSizes,
+  },
   { id: 'separator', label: w('separatorMenu'), icon: 'tree', run: () => (popover = 'separator') },
 ]);
 
@@ -88,18 +92,11 @@ $effect(() =>
   ),
 );
 
-function columnItem(column: OptionalColumn): MenuItem {
-  return {
-    id: `column-${column}`,
-    label: w(mode.columns[column] ? `hide_${column}` : `show_${column}`),
-    icon: 'columns',
-    run: () => {
-      mode.toggleColumn(column);
-      // The tree has no sizes.
-      if (column === 'size' && mode.columns.size) mode.setKind('flat');
-      else if (results.order?.by === column) void browser.sort(null);
-    },
-  };
+function toggleSizes(): void {
+  mode.toggleSizes();
+  // The tree has no sizes.
+  if (mode.showsSizes) mode.setKind('flat');
+  else if (results.order?.by === 'size') void browser.sort(null);
 }
 
 function items(): MenuItem[] {
@@ -127,6 +124,13 @@ function items(): MenuItem[] {
     ...(model.hasRevisions ? [past] : []),
     compare,
     ...(hasTransactions ? [txn] : []),
+    {
+      id: 'hide-values',
+      label: t(app.hidesValues ? 'settings.showValues' : 'settings.hideValues'),
+      icon: 'shield',
+      separated: true,
+      run: () => (app.hidesValues = !app.hidesValues),
+    },
     ...settings,
     ...listingItems(),
   ];

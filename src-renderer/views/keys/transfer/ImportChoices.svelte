@@ -5,6 +5,7 @@ import FormRow from '#components/controls/FormRow.svelte';
 import Select from '#components/controls/Select.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
+import ValueGate from '#components/values/ValueGate.svelte';
 import {
   IMPORT_ENCODINGS,
   IMPORT_FORMATS,
@@ -69,7 +70,9 @@ function putBefore(): void {
     </div>
   </FormRow>
   {#if found.example !== undefined}
-    <p class="sm dim note" data-testid="import-example">{w('example', { entry: found.example })}</p>
+    <ValueGate subject={found.example}>
+      <p class="sm dim note" data-testid="import-example">{w('example', { entry: found.example })}</p>
+    </ValueGate>
   {/if}
 {/if}
 {#if found.question !== undefined}

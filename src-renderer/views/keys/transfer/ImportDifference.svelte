@@ -53,7 +53,6 @@ async function toggle(): Promise<void> {
       after={sideOf(values.after)}
       label={w('differenceOf', { key: displayBytes(key) })}
       isInline
-      masksCredentials
       hasCounts={false}
       testid="import-values"
     />

@@ -8,6 +8,7 @@ import Notice from '#components/Notice.svelte';
 import JoinNotice from '#components/operations/JoinNotice.svelte';
 import KeepOrOverwrite from '#components/operations/KeepOrOverwrite.svelte';
 import PreviewText from '#components/values/PreviewText.svelte';
+import ValueGate from '#components/values/ValueGate.svelte';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { displayBytes, displayShort, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
@@ -39,14 +40,16 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
 
 {#if check.faultCount > 0}
   <Notice tone="danger" testid="import-faults">{w('faults', { n: check.faultCount })}</Notice>
-  <ul class="list" data-testid="import-fault-list">
-    {#each check.faults as fault, index (index)}
-      <li class="sm">
-        <span class="faint">{w('line', { line: fault.line })}</span>
-        <span class="ell" title={localize(fault.message)}>{localize(fault.message)}</span>
-      </li>
-    {/each}
-  </ul>
+  <ValueGate subject={check.faults}>
+    <ul class="list" data-testid="import-fault-list">
+      {#each check.faults as fault, index (index)}
+        <li class="sm">
+          <span class="faint">{w('line', { line: fault.line })}</span>
+          <span class="ell" title={localize(fault.message)}>{localize(fault.message)}</span>
+        </li>
+      {/each}
+    </ul>
+  </ValueGate>
   <Checkbox bind:checked={run.skipErrors} testid="import-skip">{w('skipErrors')}</Checkbox>
 {/if}
 {#if run.forbidden.count > 0}

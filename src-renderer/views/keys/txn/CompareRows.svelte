@@ -2,6 +2,7 @@
 import IconButton from '#components/controls/IconButton.svelte';
 import Select from '#components/controls/Select.svelte';
 import TextField from '#components/controls/TextField.svelte';
+import ValueGate from '#components/values/ValueGate.svelte';
 import { useMessages } from '#lib/context.ts';
 import { keysTxnMessages } from './messages.ts';
 import type { Operator, Target, TxnDraft } from './txn-draft.svelte.ts';
@@ -39,15 +40,17 @@ function keyError(id: number): string | null {
     />
     <Select bind:value={row.target} label={w('target')} hideLabel options={targets} testid="txn-compare-target" />
     <Select bind:value={row.operator} label={w('operator')} hideLabel options={operators} testid="txn-compare-operator" />
-    <TextField
-      bind:value={row.value}
-      label={w('wanted')}
-      hideLabel
-      mono
-      hint={row.target !== 'value' && row.value === '0' ? w('absent') : undefined}
-      error={draft.problems.get(row.id) === 'notNumber' ? w('notNumber') : null}
-      testid="txn-compare-value"
-    />
+    <ValueGate hasValue={row.target === 'value' && row.value !== ''}>
+      <TextField
+        bind:value={row.value}
+        label={w('wanted')}
+        hideLabel
+        mono
+        hint={row.target !== 'value' && row.value === '0' ? w('absent') : undefined}
+        error={draft.problems.get(row.id) === 'notNumber' ? w('notNumber') : null}
+        testid="txn-compare-value"
+      />
+    </ValueGate>
     <IconButton icon="close" label={w('remove')} testid="txn-remove" onclick={() => draft.remove(row.id)} />
   </div>
 {:else}

@@ -36,7 +36,7 @@ const TTL_WIDTH = 60;
 
 const { kind, holder, waiters, lease } = $derived(lock);
 const language = $derived(app.i18n.language);
-const name = $derived(contenderName(holder, w));
+const name = $derived(contenderName(holder, w, app.hidesValues));
 const about = $derived(
   joinSentences(
     lock.heldMs === null
@@ -50,7 +50,9 @@ const about = $derived(
 /** Keys on the holder's own lease are deleted together with its key. */
 const next = $derived(waiters.find((one) => one.lease !== holder.lease));
 const outcome = $derived(
-  next === undefined ? w(`free_${kind}`) : w(`next_${kind}`, { name: contenderName(next, w).text }),
+  next === undefined
+    ? w(`free_${kind}`)
+    : w(`next_${kind}`, { name: contenderName(next, w, app.hidesValues).text }),
 );
 
 const heading = $derived.by(() => {
@@ -116,7 +118,7 @@ function open({ key }: Contender): void {
     <h3>{w(`queue_${kind}`)}</h3>
     <ol>
       {#each [holder, ...waiters] as one, position (displayBytes(one.key))}
-        {@const { text, source } = contenderName(one, w)}
+        {@const { text, source } = contenderName(one, w, app.hidesValues)}
         <li data-testid="lock-contender">
           <button type="button" title={w('openKey', { key: displayBytes(one.key) })} onclick={() => open(one)}>
             <span class="xs" class:faint={position > 0} class:first={position === 0}>

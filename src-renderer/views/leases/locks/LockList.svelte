@@ -3,7 +3,7 @@ import KeyName from '#components/KeyName.svelte';
 import ColumnHead from '#components/lists/ColumnHead.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
-import { useMessages } from '#lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import { measureNames } from '#lib/text/key-folders.ts';
 import { fitMost, namePx } from '#lib/text/key-width.ts';
@@ -17,6 +17,7 @@ import type { LockItem, LocksModel } from './locks-model.svelte.ts';
 import { locksMessages } from './messages.ts';
 
 const { model }: { model: LocksModel } = $props();
+const app = useApp();
 const w = useMessages(locksMessages);
 const lease = useMessages(leasesMessages);
 const scroll = useScroll('locks');
@@ -47,7 +48,7 @@ export function focus(): void {
 
 /** Returns the holder's name, or else only the ID of its lease. */
 function holderText({ holder }: LockItem): string {
-  const { text, source } = contenderName(holder, w);
+  const { text, source } = contenderName(holder, w, app.hidesValues);
   return source === 'lease' ? formatLeaseId(holder.lease ?? '0') : text;
 }
 

@@ -17,9 +17,10 @@ export interface ContenderName {
 export function contenderName(
   contender: Contender,
   w: MessageLookup<typeof locksMessages.en>,
+  hidesValues: boolean,
 ): ContenderName {
   const { client } = contender;
-  const name = nameByKeys(contender, w);
+  const name = nameByKeys(contender, w, hidesValues);
   if (client === undefined || name.source === 'foreign') return name;
   // Without a process, the client's name is that of a library, which all contenders may share.
   const isEnough = name.source === 'lease' && client.pid !== null;
@@ -30,9 +31,11 @@ export function contenderName(
 function nameByKeys(
   { key, value, otherKey, lease, isForeign }: Contender,
   w: MessageLookup<typeof locksMessages.en>,
+  hidesValues: boolean,
 ): ContenderName {
   if (isForeign) return { text: displayBytes(key), source: 'foreign' };
-  if (value.kind === 'text') return { text: displayText(value.text), source: 'value' };
+  if (value.kind === 'text' && !hidesValues)
+    return { text: displayText(value.text), source: 'value' };
   const last = otherKey === null ? undefined : displayBytes(otherKey).split('/').findLast(Boolean);
   if (last !== undefined) return { text: last, source: 'otherKey' };
   return { text: w('leaseName', { id: formatLeaseId(lease ?? '0') }), source: 'lease' };

@@ -85,7 +85,6 @@ const read = $derived({
       label={w('change')}
       isInline
       hasCounts={false}
-      masksCredentials
       testid="watch-diff"
     />
   {:else}
@@ -98,7 +97,6 @@ const read = $derived({
         {key}
         value={onlyValue}
         modRevision={kind === 'deleted' ? undefined : modRevision}
-        masksCredentials
         testid="watch-value"
       />
     {/if}

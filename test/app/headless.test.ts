@@ -50,6 +50,11 @@ describe.skipIf(!hasEtcd || !hasSshd)('through SSH, without the UI', () => {
         0,
       );
       expect((await etcdctl('put kept value')).stdout).toBe('OK\n');
+      // Another user of the machine can find the port, but cannot read the certificate.
+      const script = 'unset ETCDCTL_CERT ETCDCTL_KEY; "$0" put kept stranger';
+      const stranger = await run('exec --cluster far -- sh -c', script, programPath('etcdctl'));
+      expect(stranger.code).not.toBe(0);
+      expect((await etcdctl('get kept')).stdout).toBe('kept\nvalue\n');
       const status = await etcdctl('endpoint status -w json', '--node m1 ');
       const { header } = await cluster.at(1).client.status();
       expect(status.stdout.match(/"member_id":\d+/g)).toEqual([`"member_id":${header?.memberId}`]);

@@ -7,7 +7,7 @@ import { displayBytes } from '../escapes.ts';
 import { startsLikeSettings, type ValueTree } from './tree/read.ts';
 import { normalizeSettings, VARIABLE } from './tree/read-settings.ts';
 import { isValidToml } from './tree/read-toml.ts';
-import { isValidYaml } from './tree/read-yaml.ts';
+import { isValidYaml, listLiteralNames } from './tree/read-yaml.ts';
 
 const BOM = '\ufeff';
 const LONE_CR = /\r(?!\n)/;
@@ -77,6 +77,7 @@ export function isSameForParsers(
       // Some parsers reject a tab that the standard allows, and an empty document after the first one.
       return isSame((text) => [
         text.includes('\t'),
+        isValidYaml(text) && listLiteralNames(text),
         text.match(/^[^#%\s].*/ms)?.[0].split('\n---').length,
       ]);
     case 'toml':

@@ -1,10 +1,12 @@
 /** Reads YAML 1.2, and JSON as a part of it. The parser's events are used, because its values have rounded numbers. */
 import {
+  CORE_SCHEMA,
   EVENT_ID,
   getScalarValue,
   parseEvents,
   SCALAR_STYLE,
   type ScalarEvent,
+  YAML11_SCHEMA,
   YAMLException,
 } from 'js-yaml';
 import { createNode, isScalar, MAX_DEPTH, type Parsed, type ValueNode } from './tree.ts';
@@ -13,10 +15,10 @@ import { createNode, isScalar, MAX_DEPTH, type Parsed, type ValueNode } from './
 const MAX_ALIASED_SIZE = 50_000;
 const NULL = /^(?:~|null|Null|NULL|)$/;
 const BOOLEAN = /^(?:true|True|TRUE|false|False|FALSE)$/;
-const NUMBER =
-  /^(?:[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?|0x[\da-f]+|0o[0-7]+|[-+]?\.(?:inf|nan))$/i;
-/** YAML 1.1, which many programs read, takes these for booleans and numbers, so their quotes matter. */
-const OLD_LITERAL = /^(?:yes|no|on|off|[1-9]\d*(?::[0-5]?\d)+)$/i;
+/** The types that a scalar can have without quotes. Many programs read YAML 1.1, in which `y` and `2024_01` are no texts. */
+const IMPLICIT_TYPES = [...new Set([...CORE_SCHEMA.tags, ...YAML11_SCHEMA.tags])].flatMap((tag) =>
+  tag.nodeKind === 'scalar' && tag.implicit ? tag : [],
+);
 
 /** The text is valid, but a tree has no place for the tag of a collection. */
 class TaggedCollection extends Error {}
@@ -30,6 +32,15 @@ export function isValidYaml(text: string): boolean | null {
     if (error instanceof TaggedCollection) return true;
     return error instanceof YAMLException && !error.reason.includes('maxDepth') ? false : null;
   }
+}
+
+/** Returns the names that some parsers do not read as texts, such as `no` without quotes. Throws like `readYaml`. */
+export function listLiteralNames(text: string): string[] {
+  const namesIn = ({ name, hasLiteralName, children }: ValueNode): string[] => [
+    ...(hasLiteralName ? [name] : []),
+    ...children.flatMap(namesIn),
+  ];
+  return readYaml(text).documents.flatMap(namesIn).sort();
 }
 
 /** Throws if the text is invalid, or has something that a tree cannot represent. */
@@ -98,11 +109,8 @@ function readScalar(text: string, event: ScalarEvent, line: number): ValueNode {
     return { ...createNode('text', line, value), isQuoted: true };
   if (NULL.test(value)) return createNode('literal', line, 'null');
   if (BOOLEAN.test(value)) return createNode('literal', line, value.toLowerCase());
-  return createNode(
-    NUMBER.test(value) || OLD_LITERAL.test(value) ? 'literal' : 'text',
-    line,
-    value,
-  );
+  const isLiteral = IMPLICIT_TYPES.some((type) => type.checkPattern(value));
+  return createNode(isLiteral ? 'literal' : 'text', line, value);
 }
 
 /** Turns the alternating names and values of a map into members, and adds those that `<<` merges into it. */
@@ -118,6 +126,7 @@ function close(node: ValueNode, lastLine: number): ValueNode {
     if (members.has(key.value)) throw new YAMLException('a name is repeated');
     member.name = key.value;
     member.line = key.line;
+    member.hasLiteralName = key.kind === 'literal';
     const isMerge = key.value === '<<' && !key.isQuoted;
     if (isMerge) merged.push(...(member.kind === 'list' ? member.children : [member]));
     else members.set(key.value, member);

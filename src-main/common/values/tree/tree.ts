@@ -14,6 +14,8 @@ export interface ValueNode {
   /** The 1-based numbers of the first line, which has the name, and of the last line with content. */
   line: number;
   lastLine: number;
+  /** In YAML, the name has no quotes and is a literal, such as `no` or `80`. */
+  hasLiteralName?: boolean;
   /** The node repeats another one, whose name may reveal more about it. */
   isAlias?: true;
   /** The line that encloses a line of unparsed text, by its indentation or as its `[section]`. */

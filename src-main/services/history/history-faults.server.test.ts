@@ -127,7 +127,7 @@ describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
       revision: 3,
     });
     let { id } = await (await scene.preview(3)).run();
-    for (let i = 0; i < MAX_OPERATIONS_KEPT; i++) ({ id } = await scene.undo(id));
+    for (let i = 0; i < 2 * MAX_OPERATIONS_KEPT; i++) ({ id } = await scene.undo(id));
     await scene.undo(deletion.id);
     expect(scene.ctl('get', '/bulk/a')).toBe('/bulk/a\nkept\n');
   });

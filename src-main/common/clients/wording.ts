@@ -14,6 +14,7 @@ import type {
 } from '#contract/clients/rows.ts';
 import { clientsMessage } from '#messages/clients.ts';
 import { displayBytes, displayText } from '../escapes.ts';
+import { hideWords } from '../values/hidden-words.ts';
 import { isMaskedInLists, PREVIEW_LENGTH } from '../values/preview.ts';
 
 const ZERO = Uint8Array.of(0);
@@ -98,7 +99,7 @@ function operandText(
   if (typeof operand === 'string') return operand;
   if (masksAll || isMaskedInLists(key, operand)) return clientsMessage('maskedValue');
   // The preview itself would hide a difference in line breaks, which is a common cause.
-  const text = displayBytes(operand.subarray(0, PREVIEW_LENGTH));
+  const text = hideWords(displayBytes(operand.subarray(0, PREVIEW_LENGTH)));
   return `"${text}${operand.length > PREVIEW_LENGTH ? '…' : ''}"`;
 }
 

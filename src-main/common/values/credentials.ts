@@ -3,14 +3,39 @@ import { displayBytes, utf8Decode } from '../escapes.ts';
 import { unescapedSpellings } from './json-strings.ts';
 
 const WORDS =
-  'passw(?:or)?d|passphrase|pwd|secret|token|credential|(?:api|access|account|master|private|signing|encryption)[-_./]?key';
+  'passw(?:or)?d|passphrase|requirepass|masterauth|pwd|secret|token|credential|(?:api|access|account|master|private|signing|encryption)[-_./]?key';
 /** Password, passcode, key (two spellings), private key, token and credential, in simplified and traditional Chinese. */
 const CHINESE_WORDS = '密[码碼]|口令|[密秘私金][钥鑰]|令牌|權杖|[凭憑][证證据據]';
 const IN_NAME = new RegExp(`${WORDS}|${CHINESE_WORDS}|(?:^|[-_./])pass$|[-_.]key$`, 'i');
-const MENTION = new RegExp(`${WORDS}|${CHINESE_WORDS}|pass\\b|\\bauth\\.|[-_.]key\\b`, 'i');
 /** A boolean, or a number that is too short for a credential. */
 const TRIVIAL = '(?:true|false|on|off|yes|no|null|\\d{1,5}[a-z]{0,2})';
 const TRIVIAL_VALUE = new RegExp(`^(?:${TRIVIAL}|.?)$`, 'i');
+/** An address without a query or a path that could be a token, a file, and a reference to a variable. */
+const PLAIN_VALUE =
+  /^["']?(?:https?:\/\/[\w.:-]+(?:\/[a-z._-]*|\/v\d)*|(?:\/[a-z\d._-]+){2,}|\$\{\w+\}|\$[A-Z_]+|[\d.]+:\d+)["']?$/;
+/** The words that only hint at a credential. A `proxy_pass` has an address. */
+const HINTS = `(?:${WORDS}|${CHINESE_WORDS}|(?<!by|com|proxy_?|[cs]gi_|grpc_)pass|(?<!o)auth|authorization|cookie|(?<![a-z])(?:pw|psk|creds|salt)|(?:[a-z][-_.]|shared|licen[cs]e|app|hmac|aes|sign)key)s?`;
+const MENTION_IN_PATH = new RegExp(`${HINTS}(?:$|[.[])`, 'i');
+/** The end of a name that describes a credential's use, as in `auth.type` and `jwt.token.header`. */
+const SETTING_NAME =
+  /(?:type|kind|mode|method|provider|backend|driver|mechanism|scheme|strategy|algorithm|header|issuer|audience|realm|scopes?|roles?|user|name|host|domain|ur[il]|endpoint|path|file|image|version|level|policy|site|timeout|ttl|enabled)$/i;
+/** The start of a value that is not trivial, a file, a variable or a block. */
+const NOT_PLAIN = `(?!["']?(?:${TRIVIAL}(?![^\\s"',;])|/[a-z]+/|\\$\\{))[^\\s{]`;
+const MENTIONS_IN_TEXT = [
+  // A word with a value after it, unless it is in a sentence or ends the path of a URL.
+  new RegExp(
+    `${HINTS}(?<!(?:\\b(?:your|the|an?) |/)[\\w.-]{1,40})(?:\\\\?["']? *[:=](?!\\d) *|[ \\t]+)${NOT_PLAIN}`,
+    'i',
+  ),
+  // A flag in a list of arguments.
+  new RegExp(`--[\\w.-]{0,40}?${HINTS}(?:["']?,|\\n *-) *${NOT_PLAIN}`, 'i'),
+  // A block of credentials, as in HCL.
+  new RegExp(`(?:${WORDS})s \\{`, 'i'),
+  // The name of a property in XML.
+  new RegExp(`${HINTS}</(?:name|key)>\\s*<`, 'i'),
+  /[?&](?:key|sig|signature)=|identified by /i,
+];
+const COMMENT = /^[ \t]*(?:#|;|\/\/|<!--).*/gm;
 /** Letters and digits, unlike a word, a number or a URL. */
 const RANDOM = '(?=\\S{0,100}\\d)(?=\\S{0,100}[a-z])(?!["\']?https?\\\\?:)\\S{6}';
 const RANDOM_VALUE = new RegExp(`^${RANDOM}`, 'i');
@@ -22,7 +47,11 @@ const IN_TEXT = [
   // A field with such a name. Chinese text may have a full-width colon or equals sign.
   new RegExp(`(?:${WORDS})[\\w-]{0,100}\\\\?["']?\\s*[:=>：＝]`, 'i'),
   new RegExp(`(?:${CHINESE_WORDS})[\\p{L}\\d_()（）-]{0,20}\\\\?["'”」]?\\s*[:=>：＝]`, 'u'),
-  /(?:(?<![a-z])(?:pass|auth|authorization)|_key)\\?["']?\s*[:=>]/i,
+  // A host or an image that is called `auth` has a port or a version, and a setting such as `allow_empty_key` is trivial.
+  /(?<![a-z])(?:pass|auth(?!:v?\d+(?![^\s"./]))|authorization)\\?["']?\s*[:=>]/i,
+  new RegExp(`_key(?<!</[\\w.-]{1,100})\\\\?["']?\\s*[:=>](?! *${TRIVIAL}(?![^\\s<,}]))`, 'i'),
+  // A Kubernetes Secret that is stored as YAML is not decoded.
+  /^kind: Secret\s*$/m,
   // A section or a group of properties with such a name.
   new RegExp(`^[ \\t]*\\[[\\w.[-]{0,100}(?:${WORDS})s?(?:\\.[\\w.-]+)?\\]+\\s+[\\w"]`, 'im'),
   new RegExp(`(?:${WORDS})s[.[][\\w.[\\]-]{1,100} *=(?! *${TRIVIAL}$)`, 'im'),
@@ -46,15 +75,44 @@ const MAX_TOKEN_CHARS = 16 * 1024;
 
 /** Guesses from the key's name and a part of its value, in any spelling, whether the value holds a credential. */
 export function mayBeCredential(key: Uint8Array, text: string): boolean {
-  if (IN_NAME.test(utf8Decode(key) ?? displayBytes(key))) return true;
+  return IN_NAME.test(nameOf(key)) || showsCredential(text);
+}
+
+/** Like `mayBeCredential`, for a text alone. */
+export function showsCredential(text: string): boolean {
   return [text, ...unescapedSpellings(text)].some((spelling) =>
     IN_TEXT.some((pattern) => pattern.test(spelling)),
   );
 }
 
-/** Returns whether a text has a word for a credential anywhere, as in `--password x` or `/reset-password`. */
+function nameOf(key: Uint8Array): string {
+  return utf8Decode(key) ?? displayBytes(key);
+}
+
+/** Returns whether a text, apart from its comments, gives a value to a word for a credential, as in `--requirepass x`. */
 export function mentionsCredential(text: string): boolean {
-  return MENTION.test(text);
+  const content = text.replace(COMMENT, '');
+  return MENTIONS_IN_TEXT.some((pattern) => pattern.test(content));
+}
+
+/** Returns whether a path such as `stripe.key` or `BasicAuth.alice` hints that this value is a credential. */
+export function isHintedByPath(path: string, value: string): boolean {
+  return MENTION_IN_PATH.test(path) && !isSettingName(path) && !isPlainValue(value);
+}
+
+/** Like `isHintedByPath`, for the last name of a key such as `/redis/auth` and a value without fields. */
+export function isHintedByKey(key: Uint8Array, text: string): boolean {
+  const name = nameOf(key).split('/').at(-1) ?? '';
+  return !/^\s*[{[<]|\n\s*\S/.test(text) && isHintedByPath(name.replaceAll('.', '_'), text.trim());
+}
+
+export function isSettingName(name: string): boolean {
+  return SETTING_NAME.test(name.replace(/\[\d+\]$/, ''));
+}
+
+/** Returns whether a value is no credential, although a name that hints at one may lead to it. */
+export function isPlainValue(value: string): boolean {
+  return isTrivial(value) || PLAIN_VALUE.test(value);
 }
 
 /** Returns whether a value is too simple to be a credential, unless its own name says so. */

@@ -2,6 +2,7 @@
 /** Puts a credential into generated values, and looks for it in the row of every kind of change. */
 import { expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
+import type { ValueSummary } from '#contract/history/history.ts';
 import { plainSummaryOf } from './summary.ts';
 import {
   ENCODERS,
@@ -36,6 +37,38 @@ function pickPlace(random: Random): (secret: string) => Table {
     (secret) => ({ env: [{ value: secret, key: name }] }),
     (secret) => ({ url: `postgres://shop:${secret}@db/shop` }),
   ]);
+}
+
+/** Commands, headers and URLs in which no field's name marks the credential. */
+const USES: readonly ((secret: string) => Table)[] = [
+  (secret) => ({ backup: `mysqldump -uroot -p${secret} shop` }),
+  (secret) => ({ check: `redis-cli -h cache -a ${secret} ping` }),
+  (secret) => ({ start: `redis-server --requirepass ${secret}` }),
+  (secret) => ({ probe: `curl -u ops:${secret} https://shop.example.test` }),
+  (secret) => ({ probe: `etcdctl --user root:${secret} get /a` }),
+  (secret) => ({ header: `proxy_set_header Authorization "Basic ${secret}"` }),
+  (secret) => ({ headers: { Cookie: `session=${secret}` } }),
+  (secret) => ({ url: `jdbc:oracle:thin:scott/${secret}@db:1521/orcl` }),
+  (secret) => ({ dsn: `https://${secret}@sentry.example.test/4` }),
+  (secret) => ({ hook: `https://chat.example.test/send?key=${secret}` }),
+  // These are recognisable only as copies.
+  (secret) => ({ run: `deploy ${secret} now`, db: { password: secret } }),
+  (secret) => ({ token: secret, link: `https://shop.example.test/${secret}/status` }),
+];
+const LETTERS = 'abcdefghijklmnopqrstuvwxyz';
+const ALPHABETS = [LETTERS, '0123456789abcdef', `${LETTERS}${LETTERS.toUpperCase()}0123456789`];
+const SETTINGS: readonly (readonly [name: string, before: string, after: string])[] = [
+  ['version', 'v1.29.3-rc1', 'v1.30.0'],
+  ['image', 'redis:7.2.4', 'redis:7.4.0'],
+  ['host', 'server001', 'server002'],
+  ['peer', 'broker001.eu:92', 'broker002.eu:92'],
+  ['timeout', '150000ms', '1h30m15s'],
+  ['commit', '9f3c2ab1', '77d0e4c19a2b'],
+];
+
+function rowOf(before: string | null, after: string | null): ValueSummary {
+  const bytes = (one: string | null) => (one === null ? null : Buffer.from(one));
+  return plainSummaryOf(Buffer.from('/app'), { before: bytes(before), after: bytes(after) });
 }
 
 function flatten(value: Value, path: string): [path: string, value: string][] {
@@ -76,10 +109,6 @@ it.each(Object.entries(FORMATS))(
       };
       const [first, second] = [`${MARK}first${seed}`, `${MARK}second${seed}`];
       const text = print(place(first));
-      const rowOf = (before: string | null, after: string | null) => {
-        const bytes = (one: string | null) => (one === null ? null : Buffer.from(one));
-        return plainSummaryOf(Buffer.from('/app'), { before: bytes(before), after: bytes(after) });
-      };
       const versions = [
         null,
         print(place(second)),
@@ -94,6 +123,31 @@ it.each(Object.entries(FORMATS))(
         expect(rows.toLowerCase(), `seed ${seed}\n${text}\n${other}`).not.toContain(MARK);
       }
       expect(rowOf(text, print(place(first), 2)).left, text).toMatch(/workers: "?1/i);
+    }
+  },
+);
+
+it.each(Object.entries(FORMATS))(
+  'shows no credential in a command, a header or a URL of %s, but versions, hosts, durations and commits',
+  (_, encoders) => {
+    for (let seed = 0; seed < USES.length * ALPHABETS.length; seed++) {
+      const random = seededRandom(seed + 1);
+      const use = USES[seed % USES.length] as (typeof USES)[number];
+      const alphabet = [...(ALPHABETS[Math.floor(seed / USES.length)] as string)];
+      const makeSecret = () => Array.from({ length: 14 }, () => pick(random, alphabet)).join('');
+      const [first, second, encode] = [makeSecret(), makeSecret(), pick(random, encoders)];
+      const [name, old, current] = pick(random, SETTINGS);
+      const print = (members: Table, setting = old) => encode({ [name]: setting, ...members });
+      const text = print(use(first));
+      for (const other of [null, print({}), print(use(second)), print(use(second), current)]) {
+        const rows = JSON.stringify([rowOf(text, other), rowOf(other, text)]);
+        for (const part of [first, second].flatMap((one) => [one.slice(0, 5), one.slice(-5)]))
+          expect(rows, `${text}\n${other}`).not.toContain(part);
+      }
+      expect(rowOf(text, print(use(first), current)), text).toMatchObject({
+        left: expect.stringContaining(old),
+        right: expect.stringContaining(current),
+      });
     }
   },
 );

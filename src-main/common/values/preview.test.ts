@@ -29,12 +29,17 @@ it.each([
   ['/app/db', String.raw`{"\u5bc6\u94a5":"hunter2"}`],
   ['/app/db', '訪問令牌（生產）：hunter2'],
   ['/app/db', 'password：hunter2'],
+  ['/redis/auth', 'hunter2'],
+  ['/redis.conf', 'port 6379\nrequirepass hunter2'],
+  ['/app/run', '["server", "--auth", "hunter2"]'],
   ['/apisix/consumers/jack', '{"plugins":{"key-auth":{"key":"hunter2"}}}'],
 ])('masks %s = %s', (key, text) => expect(shown(key, text)).toBe(''));
 
 it.each([
   ['/app/url', 'postgres://shop@db:5432/shop'],
   ['/cache/key', 'on'],
+  ['/services/auth', '10.0.0.1:8080'],
+  ['/services/1', '{"name": "auth", "next": "token-service"}'],
   ['/文案/提示', '请重置密码，时间：今天'],
   ['/cache/bypass', 'Reset your password here'],
   ['/cache/rule', '{"bypass": true, "key": "path", "author": "tom"}'],
@@ -62,6 +67,14 @@ it('masks a credential in another encoding, or beside binary data', () => {
   expect(isMaskedInLists(Buffer.from('/k'), Buffer.from('password=Größe1', 'latin1'))).toBe(true);
   const isMasked = (value: string) => isMaskedInLists(Buffer.from('/k'), Buffer.from(value));
   expect(['\0password=hunter2', '\0host=db1'].map(isMasked)).toEqual([true, false]);
+});
+
+it('hides generated words, and the copy of a password that comes after the preview', () => {
+  expect(shown('/k', 'hook: /send/Xk29fjQ7pLm4')).toBe('hook: /send/•••');
+  expect(shown('/k', `${'a '.repeat(78)}Xk29fjQ7pLm4`)).toMatch(/a •••$/);
+  expect(shown('/k', `run: a letmein\n${'n: 1\n'.repeat(99)}password: letmein`)).toMatch(
+    /^run: a ••• n/,
+  );
 });
 
 it('keeps a final line break, and joins other lines with a space', () => {

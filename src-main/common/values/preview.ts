@@ -1,8 +1,9 @@
 /** Builds the one-line previews of values, which every list uses. */
 
 import type { ValuePreview } from '#contract/values/preview.ts';
-import { mayBeCredential } from './credentials.ts';
+import { isHintedByKey, mayBeCredential, mentionsCredential } from './credentials.ts';
 import { plainTextOf, textOf } from './encodings.ts';
+import { findHidden, printHidden, surroundingsOf } from './hidden-words.ts';
 import { withoutEscapes } from './json-strings.ts';
 import { isSensitive } from './sensitive.ts';
 
@@ -27,17 +28,23 @@ export function plainPreview(key: Uint8Array, value: Uint8Array): ValuePreview {
 export function isMaskedInLists(key: Uint8Array, value: Uint8Array): boolean {
   const { kind } = plainPreview(key, value);
   if (kind !== 'binary') return kind === 'masked';
-  return mayBeCredential(key, new TextDecoder().decode(value.subarray(0, CHECKED_CHARS)));
+  return isMaskedText(key, new TextDecoder().decode(value.subarray(0, CHECKED_CHARS)));
+}
+
+/** Returns whether a list masks this part of a value entirely. */
+export function isMaskedText(key: Uint8Array, text: string): boolean {
+  return mayBeCredential(key, text) || mentionsCredential(text) || isHintedByKey(key, text);
 }
 
 /** Returns the preview of a readable text. `label` names the format that it was decoded from. */
 export function textPreview(key: Uint8Array, text: string, label = ''): ValuePreview {
-  if (text !== '' && mayBeCredential(key, text.slice(0, CHECKED_CHARS)))
-    return { ...MASKED, label };
+  const checked = text.slice(0, CHECKED_CHARS);
+  if (text !== '' && isMaskedText(key, checked)) return { ...MASKED, label };
+  const hidden = findHidden(checked, surroundingsOf([text.slice(0, READ_BYTES)]));
   // A character must not be cut between its surrogates.
-  const start = text.slice(0, PREVIEW_LENGTH).replace(/[\ud800-\udbff]$/, '');
+  const start = printHidden(checked, hidden, 0, PREVIEW_LENGTH).replace(/[\ud800-\udbff]$/, '');
   // The line breaks at the end of a value stay, so that they are not mistaken for spaces.
-  const end = label === '' && start === text ? start.trimEnd().length : start.length;
+  const end = label === '' && text.length <= PREVIEW_LENGTH ? start.trimEnd().length : start.length;
   const line = start.slice(0, end).replace(/\s*\n\s*/g, ' ') + start.slice(end);
   return { kind: label === '' ? 'text' : 'decoded', label, text: line };
 }

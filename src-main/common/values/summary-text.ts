@@ -9,8 +9,21 @@
  * because it changes with every write.
  */
 import type { CompareSummary } from '#contract/compare/compare.ts';
-import { type Comparison, findMask, findSensitiveName, isHiddenMember } from './field-masks.ts';
+import {
+  type Comparison,
+  findMask,
+  findSensitiveName,
+  isHiddenMember,
+  listCredentials,
+} from './field-masks.ts';
 import { formatPath, nameOfLine, shortenPath } from './field-names.ts';
+import {
+  findHidden,
+  printHidden,
+  type Span,
+  type Surroundings,
+  surroundingsOf,
+} from './hidden-words.ts';
 import { rankOf } from './object-fields.ts';
 import { CHECKED_CHARS } from './preview.ts';
 import { NO_SUMMARY } from './summary-sizes.ts';
@@ -31,7 +44,7 @@ const DATE_TIME = /^"?(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d[\d:.]*(?:Z| ?[+-][\d:]+)?)
 const UNIX_TIME = /^"?[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?"?$/;
 const TIME_NAME = /time|date|stamp|seen|beat|expir|modified|(?:at|ts|ms)$/i;
 
-export type TextOptions = Pick<Comparison, 'kind' | 'isSecret'>;
+export type TextOptions = Pick<Comparison, 'kind' | 'isSecret' | 'isRedacted'>;
 type Texts = readonly [before: string, after: string];
 type Trees = readonly [before: ValueTree, after: ValueTree];
 
@@ -41,9 +54,7 @@ export function summarizeTrees(
   texts: Texts,
   options: TextOptions,
 ): CompareSummary | null {
-  // A complete Kubernetes object nearly always mentions a secret, so its text is not checked.
-  const outer = { path: [], texts: options.kind === 'plain' ? texts : [] };
-  return summarizeComparison({ ...options, trees, texts, outer });
+  return summarizeComparison({ ...options, trees, texts });
 }
 
 /** Describes the lines of texts that have the same fields, but that a program may read differently. */
@@ -59,10 +70,9 @@ export function summarizeLines(texts: Texts, options: TextOptions): CompareSumma
   return summarizeWith(readLines) ?? summarizeWith(readExactLines);
 }
 
-function summarizeComparison(sides: Omit<Comparison, 'differences'>): CompareSummary | null {
-  const { trees, kind, isSecret } = sides;
-  const comparison = { ...sides, differences: listDifferences(...trees) };
-  const ranked = comparison.differences.map((change) => {
+function summarizeComparison(comparison: Comparison): CompareSummary | null {
+  const { trees, kind, isSecret } = comparison;
+  const ranked = listDifferences(...trees).map((change) => {
     const field = (change.to ?? change.from) as Field;
     const part = change.isComment ? Infinity : kind === 'object' ? rankOf(field) : 0;
     return { change, part, rank: rankChange(change) };
@@ -71,10 +81,11 @@ function summarizeComparison(sides: Omit<Comparison, 'differences'>): CompareSum
   if (best === undefined) return null;
   // The key has a sensitive name.
   if (isSecret('')) return MASKED;
+  const surroundings = surroundingsOf(allTextsOf(comparison));
   const [first = MASKED, ...next] = ranked
     .filter(({ part }) => part === best.part || kind !== 'object')
     .slice(0, 1 + MAX_OTHERS)
-    .map(({ change }) => describe(change, comparison));
+    .map(({ change }) => describe(change, comparison, surroundings));
   // Without a field, it is unknown which other lines belong to the credential.
   if (first.isMasked && first.maskedField === undefined) return first;
   const others = [...(first.others ?? []), ...next]
@@ -83,6 +94,10 @@ function summarizeComparison(sides: Omit<Comparison, 'differences'>): CompareSum
     .map(({ left, right }) => ({ left, right }));
   const lines = first.lines + ranked.length - 1;
   return { ...first, lines, ...(others.length > 0 && { others }) };
+}
+
+function allTextsOf({ texts, outer }: Comparison): readonly string[] {
+  return outer ? [...texts, ...outer.comparison.texts] : texts;
 }
 
 /** A move can come with hundreds of others, and many programs update a timestamp with every write. */
@@ -94,36 +109,57 @@ function rankChange(change: Difference): number {
 }
 
 /** Only the left side names a field that both sides have. An item that has moved is named on both. */
-function describe(change: Difference, comparison: Comparison): CompareSummary {
+function describe(
+  change: Difference,
+  comparison: Comparison,
+  surroundings: Surroundings,
+): CompareSummary {
   const { from, to, isMoved, isComment } = change;
-  const { trees, kind, outer } = comparison;
+  const { trees, kind } = comparison;
+  const outerPath = comparison.outer?.path ?? [];
   const field = (to ?? from) as Field;
   const isLine = trees[0].format === 'lines' || isComment;
   const nameOf = (one: Field): string[] => {
-    if (!isLine) return [...outer.path, ...shortenPath(one, trees, kind !== 'plain')];
-    return [...outer.path, ...(isMoved ? [`L${one.node.line}`] : nameOfLine(one.node, trees))];
+    if (!isLine) return [...outerPath, ...shortenPath(one, trees, kind !== 'plain')];
+    return [...outerPath, ...(isMoved ? [`L${one.node.line}`] : nameOfLine(one.node, trees))];
   };
   const sensitive = findSensitiveName(change, comparison);
-  if (sensitive !== null) return masked(sensitive, comparison);
+  if (sensitive !== null) return masked(outerPath, sensitive);
   const shown = nameOf(field);
   const inner = describeInnerText(change, comparison, shown);
   if (inner !== null) return inner;
   const mask = findMask(change, comparison);
-  if (mask !== null) return masked(mask, comparison);
+  if (mask !== null) return masked(outerPath, mask);
   const [old, current, isQuoted] = printSides(change, comparison);
+  const copies = listCredentials(comparison, (one) => old.includes(one) || current.includes(one));
+  const known = { ...surroundings, credentials: [...surroundings.credentials, ...copies] };
+  // The name shows whether a word such as `server001` is a host.
+  const hiddenIn = (text: string) => findHiddenAfter(`${shown.at(-1) ?? ''}: `, text, known);
   const label = (names: readonly string[], text: string) =>
-    cut(names.length === 0 ? text : `${formatPath(names)}: ${text}`);
+    cut(names.length === 0 ? text : `${printPath(names, known.credentials)}: ${text}`);
   if (from === undefined || to === undefined || isMoved) {
     const side = (one: Field | undefined, text: string) =>
-      one ? label(one === field ? shown : nameOf(one), text) : null;
+      one ? label(one === field ? shown : nameOf(one), printHidden(text, hiddenIn(text))) : null;
     return { left: side(from, old), right: side(to, current), lines: 1 };
   }
   const [lead = '', lineName] = (isLine && !isQuoted && LINE_FIELD.exec(old)) || [];
   const isSameField = lineName !== undefined && current.startsWith(lead);
   const start = isSameField ? lead.length : 0;
-  const [left, right] = withoutCommonStart(old.slice(start), current.slice(start));
+  const [left, right] = withoutCommonStart(old.slice(start), current.slice(start), hiddenIn);
   const name = isSameField ? [...shown, lineName] : shown;
   return { left: label(name, left || '""'), right: cut(right || '""'), lines: 1 };
+}
+
+function findHiddenAfter(lead: string, text: string, surroundings: Surroundings): Span[] {
+  return findHidden(lead + text, surroundings)
+    .filter(([, end]) => end > lead.length)
+    .map(([start, end]) => [start - lead.length, end - lead.length]);
+}
+
+/** A name may be a credential too, but one such as `user002` is not. */
+function printPath(names: readonly string[], credentials: readonly string[] = []): string {
+  const surroundings = { credentials, hasCredential: () => false };
+  return formatPath(names.map((name) => printHidden(name, findHidden(name, surroundings))));
 }
 
 /** Lines are quoted if their whitespace matters. */
@@ -145,33 +181,34 @@ function printSides(
   return [print(from), print(to), isQuoted];
 }
 
-function masked(names: readonly string[], { outer }: Comparison): CompareSummary {
+function masked(outerPath: readonly string[], names: readonly string[]): CompareSummary {
   if (names.length === 0) return MASKED;
-  return { ...MASKED, lines: 1, maskedField: formatPath([...outer.path, ...names]) };
+  return { ...MASKED, lines: 1, maskedField: printPath([...outerPath, ...names]) };
 }
 
 /** Compares the content of a text with several lines, such as a file in a ConfigMap. */
 function describeInnerText(
   { from, to }: Difference,
-  { outer, isSecret }: Comparison,
+  comparison: Comparison,
   path: string[],
 ): CompareSummary | null {
+  const { outer, isSecret } = comparison;
   const texts = [from?.node.value ?? '', to?.node.value ?? ''] as const;
-  if (outer.path.length > 0 || !texts.every((text) => text.trimEnd().includes('\n'))) return null;
+  if (outer || !texts.every((text) => text.trimEnd().includes('\n'))) return null;
   // A text that is written in one line, as in JSON, is masked as one value.
   const isOneLine = [from, to].some((one) => one?.node.line === one?.node.lastLine);
   if (texts.some((text) => (isOneLine || text.includes('PRIVATE KEY')) && isSecret(text)))
     return null;
   const trees = readTrees(texts);
   const inner = summarizeComparison({
+    ...comparison,
     kind: 'plain',
-    isSecret,
     trees,
     texts,
-    outer: { ...outer, path },
+    outer: { path, comparison },
   });
   const isUnnamed = inner?.isMasked && inner.maskedField === undefined;
-  return isUnnamed ? { ...MASKED, lines: 1, maskedField: formatPath(path) } : inner;
+  return isUnnamed ? masked([], path) : inner;
 }
 
 function isTimestamp({ from, to }: Difference): boolean {
@@ -189,21 +226,31 @@ export function summarizeEnds(before: string, after: string): CompareSummary {
     .slice(-MAX_COMMON_CHARS)
     .join('')
     .trimStart();
-  const lead = kept === content ? kept : `…${kept}`;
+  const hidden = findHidden(content, surroundingsOf([content]));
+  const shown = printHidden(content, hidden, content.length - kept.length);
+  const lead = kept === content ? shown : `…${shown}`;
   const end = (text: string) => (lead + text.slice(content.length)).slice(0, MAX_CHARS) || null;
   return { left: end(before), right: end(after), lines: 1 };
 }
 
 /** Keeps the last word of a long common start, or the times of two timestamps of the same day. */
-function withoutCommonStart(from: string, to: string): [string, string] {
+function withoutCommonStart(
+  from: string,
+  to: string,
+  hiddenIn: (text: string) => Span[],
+): [string, string] {
   const [, fromDate, fromTime] = DATE_TIME.exec(from) ?? [];
   const [, toDate, toTime] = DATE_TIME.exec(to) ?? [];
   if (fromTime && toTime && fromTime !== toTime && fromDate === toDate) return [fromTime, toTime];
   let common = 0;
   while (common < from.length && from[common] === to[common]) common++;
-  if (common <= MAX_COMMON_CHARS) return [from, to];
+  const [fromHidden, toHidden] = [hiddenIn(from), hiddenIn(to)];
+  // If the difference is in a hidden word, the text before that word shows its place.
+  for (const [start, end] of [...fromHidden, ...toHidden])
+    if (start < common && common <= end) common = Math.max(0, start);
   const kept = /[^\s/?&,;:]{0,8}.$/su.exec(from.slice(0, common))?.[0] ?? '';
-  return [`…${from.slice(common - kept.length)}`, `…${to.slice(common - kept.length)}`];
+  const [lead, start] = common <= MAX_COMMON_CHARS ? ['', 0] : ['…', common - kept.length];
+  return [lead + printHidden(from, fromHidden, start), lead + printHidden(to, toHidden, start)];
 }
 
 export function cut(text: string | undefined): string | null {

@@ -151,6 +151,11 @@ it.each([
   ['a: 1\nb: [true, null]', 'b:\r\n  - True\r\n  - ~\r\na: 1\r\n', 'reformatted'],
   ['{"a":"\\u00e9"}', '{"a":"é"}', 'reformatted'],
   ['country: "NO"', 'country: NO', 'country: "NO" → NO'],
+  ['build: "2024_01"', 'build: 2024_01', 'build: "2024_01" → 2024_01'],
+  ['axis: "y"', 'axis: y', 'axis: "y" → y'],
+  ['version: "2023-06-01"', 'version: 2023-06-01', 'version: "2023-06-01" → 2023-06-01'],
+  ['vat:\n  "no": 25', 'vat:\n  no: 25', 'vat: "no": 25 → no: 25'],
+  ['vat:\n  "se": 25', 'vat:\n  se: 25', 'reformatted'],
   ['a: !!int "1"', 'a: 1', 'reformatted'],
   ["A='$HOME'", 'A="$HOME"', `A: '$HOME' → "$HOME"`],
   ['d=C:\\\\x', 'd=C:\\x', 'd: C:\\\\x → C:\\x'],
@@ -299,11 +304,56 @@ it.each([
   ['users: []', 'users: [{name: a, password: b}]', 'users[0]: masked'],
   ['password: hunter2', 'pasword: hunter2', 'password: masked'],
   ['password: hunter2', 'pw: letmein', 'password: masked'],
-  ['pw: hunter2', 'password: letmein', 'masked'],
+  ['pw: hunter2', 'password: letmein', 'pw: masked'],
   ['URL=pg://a:letmein@h\nN=1', 'URL=pg://h\nN=1\nPW=letmein', 'URL: masked'],
   ['PASSWORD=hunter2\nN=1', 'PASSWORD=letmein\nN=1\nZONE=eu', 'PASSWORD: masked · + ZONE: eu'],
   ['USER=shop\nPASSWORD=letmein', 'USER=letmein\nPASSWORD=shop', 'USER: masked'],
-  ['PASSWORD="hunter2"\nDSN=a/hunter2', 'PASSWORD="letmein"\nDSN=a/letmein', 'PASSWORD: masked'],
+  [
+    'PASSWORD="hunter2"\nDSN=a/hunter2',
+    'PASSWORD="letmein"\nDSN=a/letmein',
+    'PASSWORD: masked · DSN: a/••• → a/•••',
+  ],
+  [
+    'db:\n  password: Xk29fjQ7pLm4\nbackup: mysqldump -uroot -pXk29fjQ7pLm4 shop',
+    'db:\n  password: Zr83mdW1cVb6\nbackup: mysqldump -uroot -pZr83mdW1cVb6 shop',
+    'db.password: masked · backup: …-p••• shop → …-p••• shop',
+  ],
+  [
+    'run: a letmein\ncredentials: {shop: letmein}',
+    'run: b letmein\ncredentials: {shop: letmein}',
+    'run: a ••• → b •••',
+  ],
+  ['requirepass letmein\nport 1', 'requirepass welcome\nport 1', 'masked'],
+  ['requirepass letmein\nport 1', 'requirepass letmein\nport 2', 'port 1 → port 2'],
+  ['run: server --auth letmein', 'run: server --auth welcome', 'run: masked'],
+  [
+    '[BasicAuth]\nuser002 = "letmein"',
+    '[BasicAuth]\nuser002 = "welcome"',
+    'BasicAuth.user002: masked',
+  ],
+  ['hook: https://a/send?key=letmein', 'hook: https://a/send?key=welcome', 'hook: masked'],
+  [
+    '<name>s3.secret.key</name>\n<value>one</value>',
+    '<name>s3.secret.key</name>\n<value>two</value>',
+    'masked',
+  ],
+  [
+    '# Database\nport: 1\npassword: x',
+    '# The database\nport: 1\npassword: x',
+    '# Database → # The database',
+  ],
+  [
+    'client_credentials: {prober: http_2xx}',
+    'client_credentials: {prober: http_2xx}\nping: {prober: http_2xx}',
+    '+ ping: {prober: http_2xx}',
+  ],
+  [
+    '<allow_null_key>1</allow_null_key>',
+    '<allow_null_key>0</allow_null_key>',
+    '<allow_null_key>1</allow_null_key> → <allow_null_key>0</allow_null_key>',
+  ],
+  ['host: server001\npassword: x', 'host: server002\npassword: x', 'host: server001 → server002'],
+  ['url: http://auth:8080', 'url: http://auth:9090', 'url: http://auth:8080 → http://auth:9090'],
   ['f: |\n  token=a\n  n=1\n', 'f: |\n  token=b\n  n=1\n', 'f.token: masked'],
 ])('judges each field of %j and %j by its own path and value', async (before, after, row) => {
   expect(await rowOf(before, after)).toBe(row);
@@ -368,21 +418,19 @@ it.each([
   'jwt:\n  secret: abc\n  key: |\n    AAAA\n    SECRET\n',
   'TOKEN=a\nstripe.key=SECRET',
   'TOKEN=a\nRUN=redis-server --requirepass SECRET',
-  '[db]\npassword =\nSECRET',
   'args: [--password, SECRET]',
   'api:\n  key: SECRET',
+  'acl {\n  tokens {\n    agent = "SECRET"\n  }\n}',
   'kind: Secret\ndata:\n  password: cA==\n  list: [SECRET]',
   'shared: &p SECRET\npassword: *p',
   'sessions: {token_1234SECRET: 1}',
   'tokens.SECRET=1',
   'KEY="-----BEGIN PRIVATE KEY-----\nSECRET=\n-----END PRIVATE KEY-----"',
   '{{ if .a }}\n- name: DB_PASSWORD\n  value: SECRET\n{{ end }}',
-  'key: SECRET # secret: rotate',
   'credentials:\n  prod: {alice: SECRET}',
   '{"db":{"port":1},"secrets":{"prod":{"db":"SECRET"}}}',
   '{"file":"password: p\\nsalt: SECRET\\n"}',
   'file: "password: p\\nsalt: SECRET\\n"',
-  'KEY=SECRET # secret: rotate',
   'TOKEN=a #SECRET',
   'n: SECRET.length\npassword: &p SECRET\nlogin: *p',
 ])('shows no part of the credential in %j', async (text) => {
@@ -391,6 +439,25 @@ it.each([
   const summary = await summaryOf('/app', version('zzzold'), version('zzznewer'));
   expect(JSON.stringify(summary)).not.toContain('zzz');
   expect(summary.isMasked || summary.left === 'n: 6').toBe(true);
+});
+
+it.each([
+  '[db]\npassword =\nSECRET',
+  'key: SECRET # secret: rotate',
+  'KEY=SECRET',
+  'clients: {SECRET: admin}',
+  'SECRET',
+  'SECRET\n',
+])('hides the generated word in %j', async (text) => {
+  const [before, after] = [
+    text.replace('SECRET', 'Xk29fjQ7pLm4'),
+    text.replace('SECRET', 'Zr83mdW1cVb6'),
+  ];
+  for (const other of [after, `${before}\n`]) {
+    const row = await rowOf(before, other);
+    expect(row).not.toMatch(/Xk29|pLm4|Zr83|cVb6/);
+  }
+  expect(await rowOf(before, after)).toContain('•••');
 });
 
 it('describes further changes, with timestamps last and without credentials', async () => {

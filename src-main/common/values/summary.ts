@@ -9,7 +9,7 @@ import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
 import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/decoded.ts';
 import { findWriter } from '../kubernetes/field-manager.ts';
 import { printBinary } from './binary-text.ts';
-import { mayBeCredential } from './credentials.ts';
+import { isHintedByKey, mayBeCredential, mentionsCredential } from './credentials.ts';
 import { plainTextOf, textOf } from './encodings.ts';
 import { readableJson } from './json-strings.ts';
 import { notableFields } from './object-fields.ts';
@@ -146,16 +146,20 @@ function summarizeContents(
   if (before.text === null || after.text === null) return NO_SUMMARY;
   const texts = [before.text, after.text] as const;
   const kind = before.kind === after.kind ? before.kind : 'plain';
-  // The decoder has replaced secret data with placeholders, which are safe to show.
-  const isMasked = kind === 'object' && before.decoded?.isMasked && after.decoded?.isMasked;
+  const isRedacted = kind === 'object' && [before, after].every(({ decoded }) => decoded?.isMasked);
   const keys = equalBytes(before.key, after.key) ? [before.key] : [before.key, after.key];
-  const isSecret = (text: string) => !isMasked && keys.some((key) => mayBeCredential(key, text));
+  const isSecret = (text: string) => !isRedacted && keys.some((key) => mayBeCredential(key, text));
+  const options = { kind, isSecret, isRedacted };
+  const isHinted = keys.some((key) => texts.some((text) => isHintedByKey(key, text)));
+  if (isHinted && before.text !== after.text) return MASKED;
   // Protobuf without a schema has no names, but the key of a map entry names the value on the next line.
   const isWire = before.kind === 'wire' || after.kind === 'wire';
   if (isWire && isSecret(texts.join('\n').replace(/"\n +2:/g, '":'))) return MASKED;
   if (before.text !== after.text && before.text.trimEnd() === after.text.trimEnd())
-    return isSecret(before.text) ? MASKED : summarizeEnds(...texts);
-  const summary = trees && summarizeTrees(trees, texts, { kind, isSecret });
+    return isSecret(before.text) || mentionsCredential(before.text)
+      ? MASKED
+      : summarizeEnds(...texts);
+  const summary = trees && summarizeTrees(trees, texts, options);
   if (summary !== null) return summary;
   if (!before.isComplete || !after.isComplete || equalBytes(before.stored, after.stored))
     return NO_SUMMARY;
@@ -164,7 +168,7 @@ function summarizeContents(
   const sources = [before.source ?? before.text, after.source ?? after.text] as const;
   if (sources[0] === sources[1] || isSameForParsers(before.key, sources, trees?.[0].format))
     return REFORMATTED;
-  return summarizeLines(sources, { kind, isSecret }) ?? NO_SUMMARY;
+  return summarizeLines(sources, options) ?? NO_SUMMARY;
 }
 
 /** A program that reads one of these cannot read another, even if the text is the same. */

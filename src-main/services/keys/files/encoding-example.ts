@@ -1,7 +1,8 @@
 /** Quotes an entry that depends on the encoding, so that the user can see whether the chosen one is right. */
 import { isAscii } from 'node:buffer';
 import { displayBytes } from '#common/escapes.ts';
-import { isMaskedInLists } from '#common/values/preview.ts';
+import { hideWords } from '#common/values/hidden-words.ts';
+import { isMaskedInLists, isMaskedText } from '#common/values/preview.ts';
 import type { FileEntry } from './entry.ts';
 
 const EXCERPT_CHARS = 60;
@@ -11,11 +12,12 @@ const CONTEXT_CHARS = 20;
 /** Returns `key = value`, or undefined for an entry that is all ASCII or must be masked. */
 export function encodingExample({ key, value }: FileEntry): string | undefined {
   if ((isAscii(key) && isAscii(value)) || isMaskedInLists(key, value)) return undefined;
-  return `${excerptOf(key)} = ${excerptOf(value)}`;
+  const shown = excerptOf(displayBytes(value));
+  if (isMaskedText(key, shown)) return undefined;
+  return `${excerptOf(displayBytes(key))} = ${hideWords(shown)}`;
 }
 
-function excerptOf(bytes: Buffer): string {
-  const text = displayBytes(bytes);
+function excerptOf(text: string): string {
   const from = Math.max(0, text.search(/[^ -~]/) - CONTEXT_CHARS);
   const to = from + EXCERPT_CHARS;
   return `${from > 0 ? '…' : ''}${text.slice(from, to).toWellFormed()}${to < text.length ? '…' : ''}`;

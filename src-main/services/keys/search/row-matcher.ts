@@ -1,14 +1,13 @@
 import { startsWith } from '#base/bytes.ts';
 import { decodedKey, mayBeEncoded } from '#common/keys/percent-escapes.ts';
-import { contextOfExcerpt, mayBeCredential } from '#common/values/credentials.ts';
-import { isMaskedInLists } from '#common/values/preview.ts';
-import type { SearchHit, TextMatch } from '#contract/keys/search.ts';
+import type { SearchHit } from '#contract/keys/search.ts';
 import type { UnsearchedValues } from '#contract/values/decoded.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { responseBytesOf } from '#remote/range-response.ts';
 import type { Searchable } from '../../values/searchable.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { createKeyMatcher, type KeyMatcher, type MatchQuery } from './key-matcher.ts';
+import { listExcerpt } from './list-excerpt.ts';
 import { plainFilter } from './plain-filter.ts';
 
 export type SearchableValues = Pick<ValueDecoder, 'searchable' | 'decodesAny'>;
@@ -25,8 +24,6 @@ interface RowQuery extends Omit<MatchQuery, 'text'> {
   isForList?: boolean | undefined;
   exceptPrefix?: Uint8Array | undefined;
 }
-
-const MASKED: TextMatch = { before: '', match: '', after: '', isMasked: true };
 
 /** Finds the rows of a page in which every text of a query matches. The caller must close it. */
 export class RowMatcher {
@@ -80,8 +77,8 @@ export class RowMatcher {
         const [inKey, inValue] = [found[i] ?? inReading, inTexts.find((one) => one !== null)];
         if (inKey) match.inKey ??= inKey;
         else if (inValue && match.inValue === null) {
-          const isMasked = isForList && showsCredential(match.kv.key, texts, inTexts);
-          match.inValue = isMasked ? MASKED : inValue;
+          const isTyped = term.mode === 'contains';
+          match.inValue = isForList ? listExcerpt(match.kv.key, texts, inTexts, isTyped) : inValue;
         }
         return Boolean(inKey ?? inValue);
       });
@@ -122,22 +119,4 @@ export class RowMatcher {
     if (encoded === undefined || this.#filters.every((mayBeIn) => mayBeIn(encoded))) return false;
     return !(await this.#values?.decodesAny([...rows]));
   }
-}
-
-/** Returns whether a list would mask the start of the value, or the surroundings of its match in any spelling. */
-function showsCredential(
-  key: Uint8Array,
-  texts: readonly Uint8Array[],
-  matches: readonly (TextMatch | null)[],
-): boolean {
-  return texts.some((bytes, i) => {
-    if (isMaskedInLists(key, bytes)) return true;
-    const found = matches[i];
-    if (!found) return false;
-    const text = new TextDecoder().decode(bytes);
-    const from = text.indexOf(found.before + found.match);
-    const matchEnd = from + found.before.length + found.match.length;
-    const to = text.indexOf(found.after, matchEnd) + found.after.length;
-    return mayBeCredential(key, contextOfExcerpt(text, from, to));
-  });
 }

@@ -1,5 +1,6 @@
 /** Describes the readings of a file for a terminal, each with the option that selects it. */
 import { displayBytes } from '#common/escapes.ts';
+import { hideWords } from '#common/values/hidden-words.ts';
 import { isMaskedInLists } from '#common/values/preview.ts';
 import type { ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportQuestion } from '#contract/keys/transfer.ts';
@@ -31,7 +32,7 @@ export function questionText({ readings }: ImportQuestion, optionPrefix: string)
       ...(faultCount > 0 ? [counted(faultCount, 'error')] : []),
     ];
     const keys = sample.map(({ key, value }) => {
-      const shown = isMaskedInLists(key, value) ? '(masked)' : displayBytes(value);
+      const shown = isMaskedInLists(key, value) ? '(masked)' : hideWords(displayBytes(value));
       return `      ${displayBytes(key)} = ${shown}`;
     });
     return [`  ${optionPrefix}format ${format} (${facts.join(', ')})`, ...keys];

@@ -271,7 +271,7 @@ onMount(() => {
         <OutageNotice {cluster} overview={app.overview.current} client={app.client} />
       {/if}
     {/if}
-    <div class="view-place">
+    <div class="view-place" class:above-toast={app.toasts.current !== null}>
       {#if route.kind === 'add'}
         <AddCluster {app} />
       {:else if route.kind === 'connect'}
@@ -346,6 +346,9 @@ onMount(() => {
     flex: 1;
     min-height: 0;
     min-width: 0;
+  }
+  .above-toast {
+    --h-open-toast: var(--h-toast);
   }
   .connecting {
     padding: var(--s-6) var(--gutter);

@@ -36,9 +36,9 @@ function onpointermove(event: PointerEvent & { currentTarget: HTMLElement }): vo
   if (!event.currentTarget.hasPointerCapture(event.pointerId)) return;
   const box = event.currentTarget.parentElement?.getBoundingClientRect();
   if (box === undefined) return;
-  move(
-    isVertical ? (event.clientX - box.left) / box.width : (event.clientY - box.top) / box.height,
-  );
+  const toastPx = getComputedStyle(event.currentTarget).getPropertyValue('--h-open-toast');
+  const heightPx = box.height + (Number.parseFloat(toastPx) || 0);
+  move(isVertical ? (event.clientX - box.left) / box.width : (event.clientY - box.top) / heightPx);
 }
 
 function onkeydown(event: KeyboardEvent): void {
@@ -60,7 +60,7 @@ function onkeydown(event: KeyboardEvent): void {
 <div
   class="divider {orientation}"
   style:left={isVertical ? `${share * 100}%` : undefined}
-  style:top={isVertical ? undefined : `${share * 100}%`}
+  style:top={isVertical ? undefined : `calc(${share} * (100% + var(--h-open-toast)))`}
   role="separator"
   tabindex="0"
   aria-label={label}

@@ -37,10 +37,13 @@ export class VirtualWindow {
     this.#overscanRows = overscanRows;
   }
 
-  /** If the viewport shrinks, for example when a bar opens below it, the end and the row `selected` stay in view. */
-  resize(count: number, rowPx: number, viewportPx: number, selected = -1): void {
+  /**
+   * If the viewport shrinks, for example when a detail opens below it, the end and the row `selected` stay in view. With
+   * `keepsRows`, the rows stay in place instead.
+   */
+  resize(count: number, rowPx: number, viewportPx: number, selected = -1, keepsRows = false): void {
     const virtual = this.virtualTop;
-    const shrinks = count === this.#count && viewportPx < this.#viewportPx;
+    const shrinks = !keepsRows && count === this.#count && viewportPx < this.#viewportPx;
     const staysAtEnd = shrinks && this.#maxVirtualTop > 0 && this.isAtEnd;
     const keepsSelected =
       shrinks && viewportPx >= rowPx && selected >= 0 && this.isVisible(selected);

@@ -95,10 +95,10 @@ export async function tabWalk(page: Page, max = 120): Promise<Stop[]> {
       const isClear = /, 0\)$|transparent/.test(outlineColor);
       return outlineStyle !== 'none' && Number.parseFloat(outlineWidth) >= 1 && !isClear;
     };
-    // A region takes the focus from a button that disappears, such as Cancel when a scan ends.
+    // A region takes the focus from a button that disappears, such as Cancel when a scan ends. The page has no frame.
     const isFramedRegion = (element: Element) =>
       element.matches('[data-entered]') &&
-      getComputedStyle(element, '::after').borderStyle === 'solid';
+      (element.matches('main') || getComputedStyle(element, '::after').borderStyle === 'solid');
     // Tabbing starts from the last click, so focus a temporary element to start from the top.
     const top = document.createElement('button');
     document.body.prepend(top);

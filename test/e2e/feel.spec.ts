@@ -2,6 +2,22 @@ import { inFull } from '../support/full.ts';
 import { cutOff, expectAccessible, outOfReach, stumbles, tabWalk } from './a11y.ts';
 import { expect, goTo, screenshots, sidebarViews, test } from './fixtures.ts';
 
+test('the page gets no focus frame when Enter opens another view', async ({
+  page,
+  target: { client },
+}) => {
+  await goTo(page, 'watch');
+  await page.getByTestId('watch-all').click();
+  await expect(page.getByTestId('watch-status')).toHaveText('Live');
+  await client.put('/only', 'one');
+  await page.getByTestId('watch-event').click();
+  await page.getByTestId('watch-open-key').press('Enter');
+  await expect(page.getByTestId('key-name')).toHaveText('/only');
+  const main = page.getByRole('main');
+  await expect(main).toBeFocused();
+  expect(await main.evaluate((part) => getComputedStyle(part, '::after').borderStyle)).toBe('none');
+});
+
 test(
   'keyboard navigation moves the focus and shows it',
   inFull,

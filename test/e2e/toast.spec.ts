@@ -1,11 +1,12 @@
+import type { Locator } from '@playwright/test';
 import { stumbles } from './a11y.ts';
-import { expect, goTo, screenshots, test } from './fixtures.ts';
+import { expect, goTo, putMany, screenshots, test } from './fixtures.ts';
 import { keepToasts } from './holds.ts';
 import { keyAction } from './keys/editing.ts';
 
 const KEY = '/config/production/eu-west-1/notification-dispatcher/retry-policy.json';
 
-test('a toast neither covers nor moves the view, and a failure names its key and cluster', async ({
+test('a toast covers nothing, and a failure names its key and cluster', async ({
   page,
   target: { client },
 }) => {
@@ -17,11 +18,10 @@ test('a toast neither covers nor moves the view, and a failure names its key and
   const view = page.locator('.view-place');
   const toast = page.getByTestId('toast');
   await page.setViewportSize({ width: 1000, height: 800 });
-  const before = await view.boundingBox();
+  const viewBottom = () => view.evaluate((place) => place.getBoundingClientRect().bottom);
+  expect(await viewBottom()).toBe(800);
   const expectViewIntact = async () => {
-    expect(await view.boundingBox()).toEqual(before);
-    const viewBottom = (before?.y ?? 0) + (before?.height ?? Number.NaN);
-    expect((await toast.boundingBox())?.y).toBeGreaterThanOrEqual(viewBottom);
+    expect((await toast.boundingBox())?.y).toBeGreaterThanOrEqual(await viewBottom());
     await expect(toast).toBeInViewport({ ratio: 1 });
   };
 
@@ -47,4 +47,35 @@ test('a toast neither covers nor moves the view, and a failure names its key and
   await expect(toast.locator('p')).toBeInViewport({ ratio: 1 });
   expect(await expand.boundingBox()).toEqual(expandBox);
   await page.setViewportSize({ width: 1280, height: 800 });
+});
+
+test('a toast moves no row, at the end of a list or above a detail', async ({
+  page,
+  target: { client },
+}) => {
+  const id = (testid: string) => page.getByTestId(testid);
+  const topOf = async (part: Locator) => {
+    // A list reacts to its new height in the frame after the layout.
+    for (let i = 0; i < 3; i++) await page.evaluate('new Promise(requestAnimationFrame)');
+    return (await part.boundingBox())?.y ?? Number.NaN;
+  };
+  await putMany(client, 100, (i) => [`${KEY}.${100 + i}`, 'first']);
+  await keepToasts(page);
+  await goTo(page, 'keys');
+  await id('key-row').first().click();
+  await page.keyboard.press('End');
+  await expect(id('key-name')).toContainText('199');
+  const row = id('key-row').filter({ hasText: '.190' });
+  const rowTop = await topOf(row);
+  await id('value-mode').selectOption('hex');
+  await expect(id('toast')).toBeVisible();
+  expect(await topOf(row)).toBe(rowTop);
+  await screenshots(page, 'toast-keys');
+
+  await goTo(page, 'history');
+  await id('history-entry').first().click();
+  await expect(id('history-detail')).toBeVisible();
+  const detailTop = await topOf(id('history-detail'));
+  await id('toast').getByRole('button', { name: 'Close' }).click();
+  expect(await topOf(id('history-detail'))).toBeCloseTo(detailTop, 0);
 });

@@ -35,7 +35,7 @@ $effect(() => {
 });
 </script>
 
-<div class="split" style:grid-template-rows={isOpen ? `${split.share * 100}% minmax(0, 1fr)` : undefined}>
+<div class="split" style:grid-template-rows={isOpen ? `calc(${split.share} * (100% + var(--h-open-toast))) minmax(0, 1fr)` : undefined}>
   <div class="rows" bind:clientHeight={rowsPx} {@attach attach}>{@render children()}</div>
   {#if isOpen}
     <Divider

@@ -136,11 +136,23 @@ let restoredPx = untrack(() => position?.topPx) || null;
 
 const headed = $derived(groups.map(({ from }) => from));
 
+/** The list's last height, and whether the message bar was open then. */
+let sized = { viewportPx: 0, hasToast: false };
+
+/** Returns whether the message bar has just taken the end of the list, which must move no row. */
+function isShrunkByToast(): boolean {
+  if (viewportPx === sized.viewportPx) return false;
+  const before = sized;
+  sized = { viewportPx, hasToast: untrack(() => app.toasts.current !== null) };
+  // The bar is lower than two rows.
+  return sized.hasToast && !before.hasToast && before.viewportPx - viewportPx < 2 * height;
+}
+
 /** Passes the rows and headings to the model. New headings must not push the cursor out of view. */
 function updateModel(): void {
   const cursor = untrack(() => active);
   const opened = untrack(() => selected);
-  model.resize(count, height, viewportPx, opened);
+  model.resize(count, height, viewportPx, opened, isShrunkByToast());
   const wasVisible = cursor >= 0 && model.isVisible(cursor);
   model.setHeadings(headed);
   if (wasVisible && !model.isVisible(cursor)) model.reveal(cursor);

@@ -1,6 +1,6 @@
 <!--
-  The bar below every view, which shows the current toast. It keeps its height while it is empty, so a toast neither
-  covers nor moves anything.
+  The bar below every view, which shows the current toast and takes no space without one. It shortens the view, so it
+  covers nothing. A pane that divides its height adds `--h-open-toast` back, so that its rows stay in place.
 -->
 <script lang="ts">
 import { writeErrorText } from '#api/client.ts';
@@ -112,16 +112,12 @@ $effect(() =>
 </div>
 
 <style>
-  /* The bar has space for two lines. */
   .host {
-    --h-toast: 2.125rem;
     flex: none;
-    box-sizing: content-box;
-    min-height: var(--h-toast);
-    border-top: 1px solid var(--line-1);
-    background: var(--bg-1);
   }
   .toast {
+    min-height: var(--h-toast);
+    box-shadow: inset 0 1px var(--line-1);
     display: flex;
     align-items: center;
     gap: var(--s-2);

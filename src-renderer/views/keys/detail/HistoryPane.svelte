@@ -309,7 +309,7 @@ function onkey(event: KeyboardEvent): void {
   /* Give the diff the full width. */
   @container key (max-width: 1100px) {
     .history {
-      grid-template: min(45%, var(--rows-height) + 72px) minmax(0, 1fr) / minmax(0, 1fr);
+      grid-template: min(45% + 0.45 * var(--h-open-toast), var(--rows-height) + 72px) minmax(0, 1fr) / minmax(0, 1fr);
     }
     .difference {
       border-top: 1px solid var(--line-2);

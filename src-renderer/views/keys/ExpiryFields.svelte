@@ -17,8 +17,8 @@ interface Props extends Omit<ComponentProps<typeof LeaseField>, 'value' | 'testi
   hasSeveralKeys?: boolean;
   /** Shows the choice of an existing lease only on request. */
   foldsLease?: boolean;
-  /** The placeholder for a key that has a TTL already. */
-  currentTtl?: string | undefined;
+  /** An empty field does not mean "no TTL", because the key has one. */
+  hasTtl?: boolean;
 }
 
 let {
@@ -27,7 +27,7 @@ let {
   name,
   hasSeveralKeys = false,
   foldsLease = false,
-  currentTtl,
+  hasTtl = false,
   none,
   ...field
 }: Props = $props();
@@ -59,7 +59,7 @@ async function unfold(): Promise<void> {
   <TextField
     bind:value={ttl}
     label={w('createTtl')}
-    placeholder={lease === '' ? (currentTtl ?? w('ttlNone')) : w('ttlOfLease')}
+    placeholder={lease !== '' ? w('ttlOfLease') : hasTtl ? '' : w('ttlNone')}
     disabled={lease !== ''}
     error={Number.isNaN(seconds) ? w('ttlInvalid', { max: MAX_TTL_SECONDS }) : null}
     {hint}

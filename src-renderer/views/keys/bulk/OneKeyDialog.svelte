@@ -1,6 +1,6 @@
 <!-- Renames or duplicates one key, or sets its TTL. -->
 <script lang="ts">
-import { onDestroy, type Snippet, untrack } from 'svelte';
+import { onDestroy, type Snippet, tick, untrack } from 'svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
@@ -50,15 +50,12 @@ const isDetaching = $derived(
   kind === 'lease' && change.ttl.trim() === '' && change.lease.trim() === '',
 );
 const isValid = $derived(
-  change.problem === null && (kind === 'lease' ? !isDetaching || lease !== null : change.to !== ''),
+  change.problem === null && (kind === 'lease' ? !isDetaching : change.to !== ''),
 );
-const submitLabel = $derived.by(() => {
-  if (isDetaching && lease !== null) return w('detach');
-  return w(change.lease === '' ? `submit_${kind}` : 'attach');
-});
+const submitLabel = $derived(w(change.lease === '' ? `submit_${kind}` : 'attach'));
 /** `raftdeck keys lease` grants no lease. */
 const command = $derived(
-  isValid && change.ttlSeconds === undefined
+  (isValid || (isDetaching && lease)) && change.ttlSeconds === undefined
     ? changeCommand(commandTarget, change.scope, change.action)
     : null,
 );
@@ -66,13 +63,31 @@ const clock = $derived(
   kind === 'lease' && lease ? new LeaseClock(change.client, change.clusterId, lease) : null,
 );
 const secondsLeft = $derived(clock?.secondsLeft(app.nowMs) ?? null);
-const currentTtl = $derived.by(() => {
-  if (lease === null) return undefined;
-  return clock?.grantedTtl ? w('currentTtl', { seconds: String(clock.grantedTtl) }) : '';
-});
+const grantedTtl = $derived(clock?.grantedTtl);
 
+let fields: HTMLElement | undefined = $state();
+let isEdited = false;
+
+// The current TTL arrives after the dialog has opened. It is selected, so that typing replaces it.
+$effect(() => {
+  if (!grantedTtl || isEdited) return;
+  change.ttl = String(grantedTtl);
+  void tick().then(() => fields?.querySelector<HTMLInputElement>('input:focus')?.select());
+});
 $effect(() => (clock === null ? undefined : poll(clock.read.bind(clock), READ_EVERY_MS)));
 onDestroy(() => change.dispose());
+
+function editExpiry(): void {
+  isEdited = true;
+  change.edited();
+}
+
+function removeTtl(): void {
+  change.ttl = '';
+  change.lease = '';
+  editExpiry();
+  change.submit();
+}
 
 function submit(event?: SubmitEvent): void {
   event?.preventDefault();
@@ -86,19 +101,19 @@ function submit(event?: SubmitEvent): void {
     {#if !isOver}
       {@render warning?.()}
       <!-- A disabled field would lose the focus, which it needs again if the change meets an obstacle. -->
-      <div data-autofocus onbeforeinput={(event) => change.isWriting && event.preventDefault()}>
+      <div bind:this={fields} data-autofocus onbeforeinput={(event) => change.isWriting && event.preventDefault()}>
         {#if kind === 'lease'}
           <ExpiryFields
             bind:ttl={change.ttl}
             bind:lease={change.lease}
             name="one-key"
             foldsLease
-            {currentTtl}
+            hasTtl={lease !== null}
             label={bulkMessages('leaseId')}
             none={viewMessages('leaseNone')}
             error={change.problem === 'leaseNotHex' ? bulkMessages('leaseNotHex') : null}
             read={() => change.readLeases()}
-            oninput={() => change.edited()}
+            oninput={editExpiry}
           />
         {:else}
           <TextField
@@ -139,6 +154,9 @@ function submit(event?: SubmitEvent): void {
       <Button variant="primary" testid="one-key-close" onclick={onclose}>{bulkMessages('close')}</Button>
     {:else}
       <div class="grow"><CommandButton {command} testid="one-key-code" /></div>
+      {#if kind === 'lease' && lease}
+        <Button disabled={isBusy} testid="one-key-detach" onclick={removeTtl}>{w('detach')}</Button>
+      {/if}
       <CancelButton running={change.isWriting} {onclose} />
       <Button
         variant="primary"

@@ -78,13 +78,16 @@ test('a star moves only with a rename that succeeds, and returns with its undo',
   await expect.poll(() => model.bookmarks.starred).toEqual(['/app/a']);
 });
 
-test('Set TTL shows the current TTL of a leased key', async () => {
-  const { served, find } = await started('lease', 1n);
-  expect((await find('one-key-ttl')).getAttribute('placeholder')).toBe('');
+test.each([
+  ['starts with the current TTL of a leased key', '', '3600'],
+  ['keeps what was typed before the current TTL arrived', '60', '60'],
+])('Set TTL %s', async (_, typed, expected) => {
+  const { served, find, type } = await started('lease', 1n);
+  if (typed !== '') await type('one-key-ttl', typed);
   const reads = served.calls.filter(({ name }) => name === 'leases.ttl');
   for (const read of reads) read.resolve({ id: '1', ttl: 3_000, grantedTtl: 3_600 });
   expect((await find('one-key-expiry')).textContent).toContain('Its current lease expires in');
-  expect((await find('one-key-ttl')).getAttribute('placeholder')).toBe('Currently 3600');
+  expect(await find('one-key-ttl')).toHaveProperty('value', expected);
 });
 
 test('a duplicate says that it has no lease, and is opened', async () => {
@@ -163,10 +166,12 @@ test('closing the dialog during the check writes nothing', async () => {
   expect(served.streams.map(({ name }) => name)).not.toContain('keys.bulkRun');
 });
 
-test('an empty TTL removes the lease of a key that has one', async () => {
-  const { served, done, find, click } = await started('lease', 1n);
-  expect((await find('one-key-submit')).textContent).toContain('Remove TTL');
-  await click('one-key-submit');
+test('only Remove TTL removes the lease of a key, and Enter in an empty field does not', async () => {
+  const { served, done, enter, click, type } = await started('lease', 1n);
+  await enter();
+  expect(served.stored('/app/a')?.lease).toBe(1n);
+  await type('one-key-ttl', '60');
+  await click('one-key-detach');
   expect((await done()).text).toBe('/app/a in dev no longer expires.');
   expect(served.stored('/app/a')).toEqual({ value: 'mine', lease: 0n });
 });

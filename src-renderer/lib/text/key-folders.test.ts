@@ -26,6 +26,7 @@ test.each([
   ['a/providers/1 a/providers/2 b/providers/1', ['a/providers/ 2', 'b/providers/ 1']],
   ['a/1/url a/2/url b/1/url', ['a/ 2', 'b/ 1']],
   ['a/1 b/1 c/1', [' 3']],
+  ['admin api/1 api/2 cdn db', [' null', 'api/ 2', ' null']],
   ['a/1 a/2 b c/', ['a/ 2', ' null']],
 ])('counts the instances of each service in %s', (names, expected) => {
   const folder = '/services/';
@@ -36,10 +37,11 @@ test('a single key gets no heading beside an unrelated folder', () => {
   expect(headings(['/config/a', '/config/b', '/leader/id'])).toEqual(['/config/ 2']);
 });
 
-test('gives no count for a folder that also has rows below another heading', () => {
+test('repeats the heading of a folder after a subfolder, without a count', () => {
   expect(groupByFolder(inFolder('/app/', 'a b db/x db/y db/z last'))).toEqual([
     { folder: '/app/', from: 0, to: 2, count: null },
     { folder: '/app/db/', from: 2, to: 5, count: 3 },
+    { folder: '/app/', from: 5, to: 6, count: null },
   ]);
 });
 

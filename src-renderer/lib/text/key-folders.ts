@@ -29,8 +29,8 @@ export function groupByFolder(keys: readonly string[], separator = '/'): FolderG
   for (const [row, length] of lengths.entries()) {
     const to = row + 1;
     if (lengths[to] === length && (shared[row] ?? 0) >= length) continue;
-    // A heading for the root, or for one row of a larger folder, saves no space.
-    if ((to - from > 1 || single.has(row)) && length > separator.length) {
+    // A heading for the root saves no space. Any other is repeated after a subfolder, even for one row.
+    if (length > separator.length) {
       const folder = keys[row]?.slice(0, length) ?? '';
       const hasMore = [keys[from - 1], keys[to]].some((key) => key?.startsWith(folder));
       groups.push({ folder, from, to, count: hasMore ? null : to - from });

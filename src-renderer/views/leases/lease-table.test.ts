@@ -174,7 +174,10 @@ describe('the order of the rows', () => {
     const leases = table(ROWS);
     const { groups } = leases.layout;
     expect(shown(leases)).toEqual(['3', '2', '1', '4']);
-    expect(groups).toEqual([{ folder: '/svc/b/', from: 1, to: 3, count: 2 }]);
+    expect(groups).toEqual([
+      { folder: '/svc/', from: 0, to: 1, count: null },
+      { folder: '/svc/b/', from: 1, to: 3, count: 2 },
+    ]);
     leases.applyChanges([change({ rows: [row('1', 60, withKey('/svc/b/2'))], total: 4 })], 1_000);
     expect(shown(leases)).toEqual(['3', '2', '1', '4']);
     expect(leases.layout.groups).toBe(groups);

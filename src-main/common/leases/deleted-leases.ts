@@ -1,7 +1,9 @@
 /** Looks up the leases that deleted keys had. */
 
+import type { HistoryEntry } from '#contract/history/history.ts';
 import { type DeletedKeyLease, type Deletion, MAX_LOOKUPS } from '#contract/leases/ended.ts';
 import type { WatchEventView } from '#contract/watch/watch.ts';
+import { keyCount } from '../changes/run-rules.ts';
 
 /** Returns the deletion that an event reports. Its lease is known only if the event has the previous value. */
 export function toDeletion({ key, modRevision, prevValue, prevLease }: WatchEventView): Deletion {
@@ -37,6 +39,37 @@ export async function readDeletedLeases(
     for (const [i, [index]] of part.entries()) leases[index] = found[i] ?? leases[index] ?? null;
   }
   return leases;
+}
+
+/** Returns the deletions of an entry, or none unless it names all keys and one revision has deleted them all. */
+export function deletionsOf(entry: HistoryEntry): Deletion[] {
+  const { changes, isNet } = entry;
+  const isComplete = changes.length === keyCount(entry) && !(isNet && changes.length > 1);
+  const isOneDeletion = changes.every(
+    ({ kind, revision }) => kind === 'deleted' && revision === changes[0]?.revision,
+  );
+  return isComplete && isOneDeletion ? changes.map(({ key, revision }) => ({ key, revision })) : [];
+}
+
+/**
+ * Returns for each group of deletions the lease that all its keys had, or null if they differ or one is unknown. If the
+ * first key had no lease, the others are not read.
+ */
+export async function readSharedLeases(
+  groups: readonly (readonly Deletion[])[],
+  lookUp: LookUpLeases,
+): Promise<(DeletedKeyLease | null)[]> {
+  const read = async (deletions: readonly Deletion[]) => {
+    const leases = await readDeletedLeases(deletions, lookUp);
+    return new Map(deletions.map((one, i) => [one, leases[i]]));
+  };
+  const firsts = await read(groups.flatMap((group) => group.slice(0, 1)));
+  const leases = groups.map(([first]) => (first && firsts.get(first)) ?? null);
+  const others = await read(groups.flatMap((group, i) => (leases[i]?.id ? group.slice(1) : [])));
+  return leases.map((lease, i) => {
+    const isShared = groups[i]?.slice(1).every((one) => others.get(one)?.id === lease?.id);
+    return isShared ? lease : null;
+  });
 }
 
 /** Like `readDeletedLeases`, for the deletions among some events. */

@@ -15,11 +15,13 @@ interface Props {
   client: ContractClient;
   clusterId: string;
   deletion: Deletion;
+  /** The other keys of a row for one revision. The lease is then named only if all of them had it. */
+  others?: readonly Deletion[];
   /** Shows a few words for a row of a list, instead of sentences with a link. */
   isShort?: boolean;
 }
 
-const { client, clusterId, deletion, isShort = false }: Props = $props();
+const { client, clusterId, deletion, others = [], isShort = false }: Props = $props();
 const app = useApp();
 const w = useMessages(deletedLeaseMessages);
 
@@ -33,14 +35,15 @@ const hasLeases = $derived(app.cluster === null || can(app.cluster, 'leases'));
 const lookup = new RowLookup({
   identity: () => {
     const { key, revision, lease } = deletion;
-    return hasLeases && lease !== null ? `${revision} ${displayBytes(key)}` : null;
+    return hasLeases && lease !== null ? `${revision} ${others.length} ${displayBytes(key)}` : null;
   },
-  item: () => deletion,
+  item: () => [deletion, ...others],
   requests: () => shareLeaseRequests(client, clusterId),
   delayMs: () => (isShort ? ROW_DELAY_MS : 0),
   repeatAfterMs: (found) => (isShort || found?.id === null ? null : POLL_MS),
 });
-const lease = $derived(lookup.result ?? leaseFromDeletion(deletion));
+const n = $derived(others.length + 1);
+const lease = $derived(lookup.result ?? (n === 1 ? leaseFromDeletion(deletion) : null));
 const outcome = $derived(lease?.hasOutlivedKey ? 'outlived' : lease?.state);
 
 function showLease(id: string): void {
@@ -61,11 +64,11 @@ function showLease(id: string): void {
     </p>
   {:else if id !== null}
     {@const shownId = formatLeaseId(id)}
-    <span class="short faint" title={text} data-testid="row-lease">
-      {w('short')}
+    <span class="short faint" title={n === 1 ? text : w('shared', { n })} data-testid="row-lease">
+      {w(n === 1 ? 'short' : 'shortShared')}
       <span class="id mono"><span class="head">{shownId.slice(0, -TAIL_CHARS)}</span>{shownId.slice(-TAIL_CHARS)}</span>
       {#if outcome != null && outcome !== 'exists'}
-        <span class:t-warn={outcome === 'expired'}>{w(`short_${outcome}`)}</span>
+        <span class:t-warn={outcome === 'expired'}>{w(outcome === 'outlived' && n > 1 ? 'short_outlivedAll' : `short_${outcome}`)}</span>
       {/if}
     </span>
   {/if}

@@ -1,10 +1,6 @@
 /** Looks up and describes the lease that a deleted key had, for every place that shows a deletion. */
 import type { ContractClient } from '#api/client.ts';
-import {
-  type LookUpLeases,
-  leaseFromDeletion,
-  readDeletedLeases,
-} from '#common/leases/deleted-leases.ts';
+import { type LookUpLeases, readSharedLeases } from '#common/leases/deleted-leases.ts';
 import { type DeletedKeyLease, type Deletion, MAX_LOOKUPS } from '#contract/leases/ended.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { formatWhen, joinSentences } from '#lib/format.ts';
@@ -12,7 +8,7 @@ import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import { RowRequests } from '../values/row-requests.ts';
 import type { deletedLeaseMessages } from './messages.ts';
 
-type LeaseRequests = RowRequests<Deletion, DeletedKeyLease | null>;
+type LeaseRequests = RowRequests<readonly Deletion[], DeletedKeyLease | null>;
 
 const requests = new WeakMap<ContractClient, Map<string, LeaseRequests>>();
 
@@ -23,10 +19,11 @@ export function lookUpLeases(client: ContractClient, clusterId: string): LookUpL
 /** Returns the queue that combines the look-ups of a cluster's visible rows. */
 export function shareLeaseRequests(client: ContractClient, clusterId: string): LeaseRequests {
   const ofClient = requests.getOrInsertComputed(client, () => new Map());
-  const send = (all: Deletion[]) => readDeletedLeases(all, lookUpLeases(client, clusterId));
+  const send = (all: (readonly Deletion[])[]) =>
+    readSharedLeases(all, lookUpLeases(client, clusterId));
   return ofClient.getOrInsertComputed(
     clusterId,
-    () => new RowRequests(send, leaseFromDeletion, MAX_LOOKUPS),
+    () => new RowRequests(send, () => null, MAX_LOOKUPS),
   );
 }
 

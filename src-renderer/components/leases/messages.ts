@@ -3,10 +3,13 @@ import type { Catalogue, Messages, Translation } from '#lib/i18n/catalogue.ts';
 /** Messages about the lease that a deleted key had. */
 const en = {
   short: 'lease',
+  shortShared: 'all had lease',
   short_expired: 'expired',
   short_revoked: 'revoked',
   short_ended: 'ended',
   short_outlived: 'outlived it',
+  short_outlivedAll: 'outlived them',
+  shared: 'All {n} keys had this lease.',
   none: 'The key had no lease, so a client deleted it.',
   had: 'The key had lease {id}.',
   had_exists: 'The key had lease {id}, which still exists.',
@@ -22,10 +25,13 @@ const en = {
 
 const zh: Translation<typeof en> = {
   short: '租约',
+  shortShared: '均绑定租约',
   short_expired: '已到期',
   short_revoked: '已被撤销',
   short_ended: '已结束',
   short_outlived: '当时仍存在',
+  short_outlivedAll: '当时仍存在',
+  shared: '这 {n} 个键都曾绑定此租约。',
   none: '该键没有租约，因此是客户端删除了它。',
   had: '该键曾绑定租约 {id}。',
   had_exists: '该键曾绑定租约 {id}，此租约仍然存在。',

@@ -71,6 +71,18 @@ test('a search finds a change that is newer than the held list, and can become a
   expect(fake.lastCall('history.page').input).toMatchObject({ search: { words: [] } });
 });
 
+test('a running search is announced from the first letter until its result', async () => {
+  const { fake, open } = setup(['/flags/beta']);
+  const page = open();
+  await page.find('history-entry');
+  fake.answer('history.page', () => new Promise(() => {}));
+  const isAnnounced = () => page.view.textContent.includes('Searching the history…');
+  await page.type('history-prefix', 'beta');
+  expect(isAnnounced()).toBe(true);
+  await until(() => JSON.stringify(fake.lastCall('history.page').input).includes('beta'));
+  expect(isAnnounced()).toBe(true);
+});
+
 test('a period whose start is unknown lists the known part, and names its start', async () => {
   const { fake, open } = setup(['/before', '/after'], { since: '10m' });
   fake.answer('history.revisions', ({ acceptsLater }) => [acceptsLater ? 2 : null]);

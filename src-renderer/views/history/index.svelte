@@ -4,10 +4,10 @@ import { SvelteSet } from 'svelte/reactivity';
 import { storeIdOf } from '#common/clusters/store-id.ts';
 import HideBusiestButton from '#components/changes/HideBusiestButton.svelte';
 import Button from '#components/controls/Button.svelte';
+import EmptyState from '#components/EmptyState.svelte';
 import HiddenBar from '#components/lists/HiddenBar.svelte';
 import ListWithDetail from '#components/lists/ListWithDetail.svelte';
 import { OperationsModel } from '#components/operations/operations-model.svelte.ts';
-import Skeleton from '#components/Skeleton.svelte';
 import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { useAccess } from '#lib/access.svelte.ts';
@@ -224,7 +224,7 @@ function closeRevert(operationId: string | null): void {
   </FilterBar>
   {#if query.only !== 'own'}<HiddenBar hidden={hidden.all} testid="history-hidden" onshow={show} />{/if}
   {#if wordsOf(text, wanted) !== query.words}
-    <Skeleton label={w('reading')} />
+    <EmptyState title={w('searching')} testid="history-searching" />
   {:else if model !== null && folded !== null}
     {#key model}
       <ListState {model} {cluster} onchoose={choose} onretry={() => session.retry()} />

@@ -1,8 +1,10 @@
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
 import { keyCount } from '#common/changes/run-rules.ts';
+import { deletionsOf } from '#common/leases/deleted-leases.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
+import ExactText from '#components/ExactText.svelte';
 import Icon from '#components/Icon.svelte';
 import KeyName from '#components/KeyName.svelte';
 import DeletedLease from '#components/leases/DeletedLease.svelte';
@@ -42,19 +44,22 @@ const kind = $derived(kindOf(row));
 const state = $derived(operation?.state ?? 'done');
 const time = $derived(timeRangeOf(row));
 const when = (atMs: number) => formatWhen(atMs, app.nowMs);
-/** The deletion of the key that the row names. After a restore, an operation has no spans, and its revisions are void. */
-const deletion = $derived.by(() => {
-  if (kind !== 'deleted' || row.spans.length === 0) return undefined;
-  const change = entry?.changes.find(({ key }) => count === 1 || displayBytes(key) === label.key);
-  return change && { key: change.key, revision: change.revision };
-});
+/** After a restore, an operation has no spans, and its revisions are void. */
+const [deletion, ...others] = $derived(
+  entry === null || row.spans.length === 0 ? [] : deletionsOf(entry),
+);
+const tooltip = $derived(
+  row.run && entry?.folder
+    ? displayBytes(entry.folder)
+    : `${label.title} ${[label.key, ...label.others].join(', ')}`,
+);
 </script>
 
 <span role="gridcell" class="num faint time" title={time === null ? w('noTime') : describeRange(app.i18n, time, when)}>
   {time === null ? '–' : formatLatest(app.i18n, time, when)}
 </span>
 <span role="gridcell" class="kind">{#if kind !== null}<ChangeKind {kind} />{/if}</span>
-<span role="gridcell" title="{label.title} {label.key}" class:nested={row.isNested}>
+<span role="gridcell" title={tooltip} class:nested={row.isNested}>
   {#if row.run}
     <button type="button" class="toggle dim" tabindex="-1" aria-label={w(row.isExpanded ? 'collapse' : 'expand')} aria-expanded={row.isExpanded} data-testid="history-run" onclick={ontoggle}>
       <Icon name={row.isExpanded ? 'down' : 'right'} size={12} />
@@ -66,6 +71,10 @@ const deletion = $derived.by(() => {
   {/if}
   {#if label.key !== ''}
     <KeyName shown={label.key} marks={wordSpans(label.key, words, 0)} />
+    {#if label.others.length > 0}
+      <bdi class="mono ell others" dir="ltr">+ <ExactText isKey shown={label.others.join(', ')} /></bdi>
+    {/if}
+    {#if label.more > 0}<span class="faint more">{w('moreKeys', { n: label.more })}</span>{/if}
   {:else if operation === null}
     <span class="dim ell">{w('severalKeys')}</span>
   {/if}
@@ -82,7 +91,7 @@ const deletion = $derived.by(() => {
     <ChangeSummary summary={entry.summary} isChanged={kind === 'changed'} />
   {/if}
   {#if row.isMinimum && count === 1}<span class="faint nowrap minimum" title={w('atLeastWhy')}>{w('atLeastOne')}</span>{/if}
-  {#if deletion !== undefined}<DeletedLease {client} {clusterId} {deletion} isShort />{/if}
+  {#if deletion !== undefined}<DeletedLease {client} {clusterId} {deletion} {others} isShort />{/if}
 </span>
 <span role="gridcell" class="num faint revision">{revisionOf(row) === 0 ? '' : formatInteger(revisionOf(row))}</span>
 
@@ -114,6 +123,15 @@ const deletion = $derived.by(() => {
   .minimum {
     flex: none;
     margin-left: auto;
+  }
+  /* These names give way before the first key does, but one stays recognisable. */
+  .others {
+    flex: 1 1 8ch;
+    min-width: 5ch;
+    max-width: max-content;
+  }
+  .more {
+    flex: none;
   }
   .verb {
     flex: none;

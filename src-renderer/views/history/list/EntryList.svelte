@@ -129,8 +129,10 @@ export function revealSelected(): void {
   if (selected >= 0) list?.reveal(selected);
 }
 
-function labelCells({ title, key }: RowLabel): number {
-  return cellsOf(title + key) + (title === '' ? 0 : ICON_CELLS);
+function labelCells({ title, key, others, more }: RowLabel): number {
+  const rest = others.length === 0 ? '' : ` + ${others.join(', ')}`;
+  const count = more === 0 ? '' : w('moreKeys', { n: more });
+  return cellsOf(title + key + rest + count) + (title === '' ? 0 : ICON_CELLS);
 }
 
 function select(index: number): void {

@@ -63,7 +63,11 @@ const emptyText = $derived.by(() => {
 {:else if error !== null}
   <ReadFailure title={w('failed')} text={errorText(error)} testid="history-failed" {onretry} />
 {:else if model.isLoading || (model.rows.length === 0 && log?.isReadingOlder)}
-  <Skeleton label={w('reading')} />
+  {#if model.words.length > 0}
+    <EmptyState title={w('searching')} testid="history-searching" />
+  {:else}
+    <Skeleton label={w('reading')} />
+  {/if}
 {:else if model.since === 'unknown'}
   <EmptyState title={w('periodUnknown')} text={w(model.query.since === 'visit' ? 'noVisit' : 'timeUnknown')} testid="history-unknown">
     <Button onclick={() => onchoose({ since: '' })}>{w('showAll')}</Button>

@@ -1,11 +1,13 @@
 /** Implements `raftdeck keys changes`. */
 
 import { keyCount } from '#common/changes/run-rules.ts';
+import { deletionsOf, readSharedLeases } from '#common/leases/deleted-leases.ts';
 import { MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
-import { MAX_SUMMARIES } from '#contract/history/history.ts';
+import { MAX_CHANGES_NAMED, MAX_SUMMARIES } from '#contract/history/history.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import { columnsOf } from '../../output/terminal.ts';
 import { type ClusterFlags, type Target, withCluster } from '../../target/cluster.ts';
+import { lookUpLeases } from '../deleted-leases.ts';
 import { withAllKeys } from './all-keys.ts';
 import { entryJson, formatTime, keyLines, type ListedEntry, terminalLine } from './lines.ts';
 import { ChangeListing, countRevisions, describeOmissions, mayLackChanges } from './listing.ts';
@@ -85,7 +87,8 @@ async function print(
       layout.timeChars = Math.max(layout.timeChars, formatTime(atMs).length);
     }
     for (let first = 0; first < entries.length; first += MAX_SUMMARIES) {
-      const some = await withSummaries(target, entries.slice(first, first + MAX_SUMMARIES));
+      const part = entries.slice(first, first + MAX_SUMMARIES);
+      const some = await withLeases(target, await withSummaries(target, part));
       if (!(await output.write(some.map(format).join('')))) {
         return { ...printed, cut: { upTo: some[0]?.revision ?? 0, reason: 'closed' } };
       }
@@ -123,6 +126,16 @@ async function withSummaries(
     const sizesBytes = [entry.valueBytes ?? 0];
     return { ...entry, summary: { ...NO_SUMMARY, sizesBytes, isSame: false } };
   });
+}
+
+/** Adds the lease that the keys of a deletion shared. A revision with more keys than an entry usually names is not read. */
+async function withLeases(target: Target, entries: readonly ListedEntry[]): Promise<ListedEntry[]> {
+  const groups = entries.map((entry) => {
+    const count = keyCount(entry);
+    return count > 1 && count <= MAX_CHANGES_NAMED ? deletionsOf(entry) : [];
+  });
+  const leases = await readSharedLeases(groups, lookUpLeases(target));
+  return entries.map((entry, i) => ({ ...entry, lease: leases[i] }));
 }
 
 function describeReach({ spans, compactedAt }: ChangeListing, { lines, cut }: Printed): string {

@@ -126,6 +126,29 @@ describe('the line of several keys', () => {
     }
   });
 
+  it.each([
+    [
+      120,
+      'ended',
+      '/service/db/leader /service/db/members/pg1  (2 keys on one lease in /service/db/)',
+    ],
+    [80, 'ended', '/service/db/{leader,members/pg1}  (2 keys on one lease)'],
+    [80, 'expired', '/service/db/{leader,members/pg1}  (2 keys on one expired lease)'],
+    [64, 'ended', '/service/db/{leader,…}  (2 keys on one lease)'],
+  ] as const)(
+    'names and chooses the keys of a failover in %i columns, if the lease has %s',
+    (columns, state, text) => {
+      const names = ['/service/db/leader', '/service/db/members/pg1'];
+      const lease = { id: '7a26', state, hasOutlivedKey: false, renewedAtMs: null };
+      const entry = { ...deletion(names), lease };
+      const line = terminalLine(entry, LAYOUT, columns);
+      expect(line).toBe(`42  -  deleted  ${text}\n`);
+      for (const lines of [line, keyLines(entry, LAYOUT)]) {
+        expect(chosen(lines, deletion([...names, '/other']))).toEqual(names);
+      }
+    },
+  );
+
   it('does not choose the keys that jq has removed', () => {
     const entry = deletion(['/a', '/b']);
     const { keys, ...others } = JSON.parse(entryJson(entry));

@@ -2,6 +2,7 @@
 
 import { keyCount } from '#common/changes/run-rules.ts';
 import { displayText } from '#common/escapes.ts';
+import { toLeaseFields } from '#common/leases/deleted-leases.ts';
 import { formatSize } from '#common/sizes.ts';
 import type { CompareSummary } from '#contract/compare/compare.ts';
 import {
@@ -10,6 +11,7 @@ import {
   MAX_CHANGES_NAMED,
   type ValueSummary,
 } from '#contract/history/history.ts';
+import type { DeletedKeyLease } from '#contract/leases/ended.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { widthOf } from '../../output/table.ts';
 import { cutLine } from '../../output/terminal.ts';
@@ -22,6 +24,8 @@ const MAX_TERMINAL_KEYS = 3;
 export interface ListedEntry extends HistoryEntry {
   /** The first revision of the named range, if the list may lack earlier changes of these keys in that range. */
   netSince?: number | undefined;
+  /** The lease that all keys had, if the revision has deleted several. */
+  lease?: DeletedKeyLease | null | undefined;
 }
 
 export interface LineLayout extends EscapeOptions {
@@ -37,11 +41,11 @@ export function formatTime(atMs: number | null): string {
   return atMs === null ? '-' : `${new Date(atMs).toISOString().slice(0, 19)}Z`;
 }
 
-/** Returns one line for the revision. A transaction names as many of its keys as fit before their count. */
-export function terminalLine(entry: HistoryEntry, layout: LineLayout, columns: number): string {
+/** Returns one line for the revision. A transaction names as many of its keys as fit, if necessary with their folder once. */
+export function terminalLine(entry: ListedEntry, layout: LineLayout, columns: number): string {
   let line = revisionLine(entry, layout, MAX_TERMINAL_KEYS);
-  for (let keys = MAX_TERMINAL_KEYS - 1; keys >= 0 && widthOf(line) > columns; keys--) {
-    line = revisionLine(entry, layout, keys);
+  for (let keys = MAX_TERMINAL_KEYS; keys >= 1 && widthOf(line) > columns; keys--) {
+    line = revisionLine(entry, layout, keys, true);
   }
   return `${cutLine(line, columns)}\n`;
 }
@@ -58,14 +62,21 @@ export function keyLines(entry: ListedEntry, layout: LineLayout): string {
   const start = startOf(entry, layout);
   const lines = entry.changes.map(
     ({ key, kind }, i) =>
-      `${start}  ${kind}  ${formatBytes(key, layout)}  (${i + 1} of ${total})${end}`,
+      `${start}  ${kind}  ${formatBytes(key, layout)}  (${i + 1} of ${total}${describeLease(entry)})${end}`,
   );
   return lines.join('');
 }
 
-function revisionLine(entry: HistoryEntry, layout: LineLayout, maxKeys: number): string {
+function revisionLine(
+  entry: ListedEntry,
+  layout: LineLayout,
+  maxKeys: number,
+  isShort = false,
+): string {
   const isSingle = keyCount(entry) === 1;
-  const keys = isSingle ? describeOne(entry, layout) : describeSeveral(entry, layout, maxKeys);
+  const keys = isSingle
+    ? describeOne(entry, layout)
+    : describeSeveral(entry, layout, maxKeys, isShort);
   return [startOf(entry, layout), eventOf(entry).padEnd('changed'.length), ...keys].join('  ');
 }
 
@@ -88,6 +99,7 @@ export function entryJson(entry: ListedEntry): string {
     summary: summary && summaryText(summary),
     isNet,
     netSince,
+    ...toLeaseFields(entry.lease),
   });
 }
 
@@ -133,14 +145,32 @@ function describeOne({ changes, summary }: HistoryEntry, escaping: EscapeOptions
   return summary === null ? names : [...names, summaryText(summary)];
 }
 
-function describeSeveral(entry: HistoryEntry, layout: LineLayout, maxKeys: number): string[] {
+/** With `isShort`, the keys are written as `/folder/{a,b,…}`, unless that would be ambiguous. */
+function describeSeveral(
+  entry: ListedEntry,
+  layout: LineLayout,
+  maxKeys: number,
+  isShort: boolean,
+): string[] {
   const { changes, counts, isNet } = entry;
   const names = changes.slice(0, maxKeys).map(({ key }) => formatBytes(key, layout));
   const total = keyCount(entry);
-  const more = total > names.length ? ` and ${total - names.length} more` : '';
   const kinds = kindsOf(entry).map((kind) => `${counts[kind]} ${kind}`);
   const parts = kinds.length > 1 ? `: ${kinds.join(', ')}` : '';
   const folder = formatBytes(entry.folder ?? new Uint8Array(), layout);
-  const summary = `${isNet ? 'at least ' : ''}${total} keys${folder && ` in ${folder}`}${parts}`;
-  return [maxKeys === 0 ? `${folder}…` : names.join(' ') + more, `(${summary})`];
+  const count = `${isNet ? 'at least ' : ''}${total} keys${describeLease(entry)}`;
+  if (isShort && folder.length > 1 && !folder.includes('{')) {
+    const inFolder = names.map((name) => name.slice(folder.length)).join(',');
+    return [`${folder}{${inFolder}${total > names.length ? ',…' : ''}}`, `(${count}${parts})`];
+  }
+  const more = total > names.length ? ` and ${total - names.length} more` : '';
+  const summary = `(${count}${folder && ` in ${folder}`}${parts})`;
+  return [maxKeys === 0 ? `${folder}…` : names.join(' ') + more, summary];
+}
+
+/** Names the lease's end only if there is evidence that it has deleted the keys. */
+function describeLease({ lease }: ListedEntry): string {
+  if (!lease?.id) return '';
+  const isCause = !lease.hasOutlivedKey && (lease.state === 'expired' || lease.state === 'revoked');
+  return isCause ? ` on one ${lease.state} lease` : ' on one lease';
 }

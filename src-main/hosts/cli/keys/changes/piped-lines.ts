@@ -17,7 +17,9 @@ import { formatBytes } from '../escaping.ts';
 /** Further spaces after the event belong to the key. */
 const TEXT_LINE =
   /^\s*(\d+) +(?:-|\d{4}-[\d-]+T[\d:]+Z) +(created|changed|deleted|mixed {0,2}) {1,2}(.*?)\r?$/s;
-const SEVERAL_KEYS = /^(.*) {2}\((at least )?(\d+) keys(?: in (.+?))?(?:: \d+ [\w ,]+)?\)$/;
+const SEVERAL_KEYS =
+  /^(.*) {2}\((at least )?(\d+) keys(?: on one (?:\w+ )?lease)?(?: in (.+?))?(?:: \d+ [\w ,]+)?\)$/;
+const IN_BRACES = /^([^{]+\/)\{.*\}$/;
 const ONE_OF_SEVERAL = / {2}\(\d+ of \d+\)$/;
 const NET_SINCE = / {2}\(net change since (\d{1,15})\)\s*$/;
 const MORE_KEYS = / and \d+ more$/;
@@ -68,14 +70,18 @@ export function printedForms(key: Uint8Array): string[] {
 }
 
 function readSeveral(text: string): SeveralKeys | null {
-  const [, named, atLeast, count, folder = ''] = SEVERAL_KEYS.exec(text) ?? [];
+  const [, named, atLeast, count, counted] = SEVERAL_KEYS.exec(text) ?? [];
   if (named === undefined || ONE_OF_SEVERAL.test(text)) return null;
+  // Names in braces are ambiguous, so such a line only counts the keys of its folder.
+  const braced = counted === undefined ? IN_BRACES.exec(named)?.[1] : undefined;
+  const folder = counted ?? braced ?? '';
   // A name can contain spaces, so it ends only where the folder of the next name starts.
   const lists = [named, named.replace(MORE_KEYS, '')].map((list) => ` ${list} ${folder}`);
   const isListed = (name: string) =>
     lists.some((list) => list.includes(` ${name.replace(/^ +/, '')} ${folder}`));
   const isNet = atLeast !== undefined;
-  const hasMore = isNet || MORE_KEYS.test(named) || named === `${folder}…`.trimStart();
+  const hasMore =
+    isNet || braced !== undefined || MORE_KEYS.test(named) || named === `${folder}…`.trimStart();
   const counts = (key: Uint8Array) => printedForms(key).some((name) => name.startsWith(folder));
   return {
     count: Number(count),

@@ -129,9 +129,9 @@ describe.each(['raftdeck', 'etcd'] as const)('a registry on %s', (engine) => {
       const node = new Etcd3({ hosts: server.clientUrl });
       const campaign = await node.election('scheduler').campaign('10.7.1.1:8080').wait();
       onTestFinished(() => campaign.resign().finally(() => node.close()));
-      const { locks, undecided } = await locksWhere(() => true);
+      const { locks, possibleCount } = await locksWhere(() => true);
       expect(locks.map(({ name }) => text(name))).toEqual(['election/scheduler']);
-      expect(undecided).toBeGreaterThanOrEqual(2);
+      expect(possibleCount).toBeGreaterThanOrEqual(2);
     });
 
     it.runIf(engine === 'raftdeck' && has('etcdctl') && process.platform === 'linux')(

@@ -240,7 +240,7 @@ test(
     );
     await expect(page.getByTestId('lease-plot')).toBeVisible();
     await dying.revoke();
-    await expect(row).toContainText('Expired or revoked');
+    await expect(row).toContainText('Ended');
     expect(await stumbles(page)).toEqual([]);
     await live.revoke();
   },

@@ -18,10 +18,10 @@ export interface LockList {
   scope?: LeaseScope;
   /** Some leases or locks have not been read yet. */
   isLoading?: true;
-  /** The number of names that are left out, because their keys could just as well belong to a service registry. */
-  undecided?: number;
-  /** The first 500 of those names, sorted. */
-  undecidedNames?: Uint8Array[];
+  /** The first 500 names whose keys could just as well belong to a service registry, sorted. */
+  possible?: Lock[];
+  /** The number of all such names. */
+  possibleCount?: number;
 }
 
 export interface Lock {
@@ -40,6 +40,8 @@ export interface Lock {
   leaseState?: LeaseState;
   /** For how long the holder has held it; null if it took over before the stream was opened. */
   heldMs: number | null;
+  /** The keys may belong to a service registry instead. */
+  isPossible?: true;
 }
 
 export interface Contender {

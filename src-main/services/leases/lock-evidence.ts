@@ -9,8 +9,8 @@
  * | Vitess, below `locks/` | decimal | a JSON document about the holder |
  * | a registry | either | where to reach the instance: an address, a URL or a document |
  *
- * If the name is neutral, an election between addresses is missed, and a registry with hex IDs and plain names as its
- * values counts as an election.
+ * If the name is neutral, an election between addresses is only a possible lock, and a registry with hex IDs and plain
+ * names as its values counts as an election.
  */
 import { utf8Decode } from '#common/escapes.ts';
 import { lockNameOf } from '#common/leases/lock-keys.ts';
@@ -25,7 +25,8 @@ const REGISTRY_WORD =
 /** Without dots, colons, slashes and braces, a value is no address, URL or document. */
 const PLAIN_NAME = /^[\p{L}\p{N}_ -]+$/u;
 const MAX_NAME_BYTES = 128;
-const ADDRESS = /\d+\.\d+\.\d+\.\d+|:\d{2,5}(?:\/|$)/;
+/** A number after a plain word is no port, as in the lock `order:1042`. */
+const ADDRESS = /\d+\.\d+\.\d+\.\d+|(?:\.[a-z][\w-]*|localhost|\]):\d{2,5}(?:\/|$)/;
 
 /** Returns whether a key that ends in its lease's ID has a form that a registry would not write. */
 export function provesLock(key: Uint8Array, lease: string, value: Uint8Array): boolean {
@@ -36,8 +37,8 @@ export function provesLock(key: Uint8Array, lease: string, value: Uint8Array): b
   const segments = name.split('/').map(splitWords);
   if (isNamedAsLock(segments)) return true;
   if (!isHex) return NODE_ELECTION.test(name) || VITESS_LOCK.test(name);
-  // A registry without values has the address in the key, or only lists its members.
-  if (value.length === 0) return !ADDRESS.test(name) && !isRegistryWord(segments.at(-1)?.at(-1));
+  // etcd's mutex writes no value, and a registry without values has the address in the key.
+  if (value.length === 0) return !ADDRESS.test(name);
   const isPlainName = value.length <= MAX_NAME_BYTES && PLAIN_NAME.test(utf8Decode(value) ?? '');
   return isPlainName && !ADDRESS.test(name) && !segments.flat().some(isRegistryWord);
 }

@@ -60,7 +60,14 @@ describe('the lock tracker', () => {
       'election election/e': ['election/e/178'],
     });
     expect(tracker.list().locks[0]?.heldMs).toBeNull();
-    expect(tracker.list().undecidedNames).toEqual([new TextEncoder().encode('user.rpc')]);
+    expect(tracker.list().possible).toMatchObject([
+      {
+        name: new TextEncoder().encode('user.rpc'),
+        holder: { lease: 'b2' },
+        lease: { grantedTtl: 600 },
+        isPossible: true,
+      },
+    ]);
 
     await etcd.leaseRevoke(0xc3n);
     await put('/late/a1', 0xa1n);

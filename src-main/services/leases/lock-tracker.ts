@@ -33,6 +33,8 @@ const CONCURRENCY = 16;
 const MAX_LOCKS = 500;
 /** Names that prove to be no lock have their own limit, so that a large registry does not crowd out the locks. */
 const MAX_NAMES = 5_000;
+/** A registry can have many instances, so a possible lock lists only the start of its queue. */
+const MAX_POSSIBLE_WAITERS = 10;
 /** The list counts as loading for at most this long while the names of clients are missing. */
 const USERS_WAIT_MS = 3_000;
 /** Leases per round that are read for the first time, and that are read again because keys have changed. */
@@ -105,6 +107,10 @@ function isProven({ queue, hasWaitingWatch }: Tracked): boolean {
   return hasWaitingWatch || queue?.isProven === true;
 }
 
+function asPossible(lock: Lock): Lock {
+  return { ...lock, waiters: lock.waiters.slice(0, MAX_POSSIBLE_WAITERS), isPossible: true };
+}
+
 export class LockTracker {
   readonly #etcd: EtcdConnection;
   readonly #clock: Clock;
@@ -166,22 +172,24 @@ export class LockTracker {
 
   list(): LockList {
     const read = [...this.#locks.values()].filter(({ queue }) => queue !== null);
-    const proven = read.filter(isProven).sort((a, b) => compareBytes(a.name, b.name));
-    const locks = proven.slice(0, MAX_LOCKS).flatMap((tracked) => this.#describe(tracked) ?? []);
-    const undecided = read.filter((tracked) => !isProven(tracked)).map(({ name }) => name);
+    read.sort((a, b) => compareBytes(a.name, b.name));
+    const proven = read.filter(isProven);
+    const undecided = read.filter((tracked) => !isProven(tracked));
+    const describe = (all: readonly Tracked[]): Lock[] =>
+      all.slice(0, MAX_LOCKS).flatMap((tracked) => this.#describe(tracked) ?? []);
     const leases = this.#leases.size;
     const isCut =
       !this.#lookup.isComplete || this.#scope === 'someReadable' || proven.length > MAX_LOCKS;
     return {
-      locks,
+      locks: describe(proven),
       checked: leases - this.#unread,
       leases,
       isPartial: this.#isPartial || isCut,
       ...(this.#scope && { scope: this.#scope }),
       ...(this.isCatchingUp && { isLoading: true }),
       ...(undecided.length > 0 && {
-        undecided: undecided.length,
-        undecidedNames: undecided.sort(compareBytes).slice(0, MAX_LOCKS),
+        possible: describe(undecided).map(asPossible),
+        possibleCount: undecided.length,
       }),
     };
   }
@@ -310,7 +318,7 @@ export class LockTracker {
     }
     const hasWaitingWatch = tracked.hasWaitingWatch || this.#hasWaitingWatch(queue);
     const read = { ...tracked, queue, hasWaitingWatch, readAtRevision: this.#revision };
-    const lease = isProven(read) ? await this.#readTtl(holder.lease) : null;
+    const lease = await this.#readTtl(holder.lease);
     const former = tracked.queue?.contenders[0];
     const hasChanged = former !== undefined && former.createRevision !== holder.createRevision;
     const heldSinceMs = hasChanged ? this.#clock.nowMs() : tracked.heldSinceMs;

@@ -8,6 +8,7 @@ import { typedBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatTtl } from '#lib/format.ts';
 import { wordSpans } from '#lib/text/search-words.ts';
+import FolderKeys from './FolderKeys.svelte';
 import KeyValue from './KeyValue.svelte';
 import type { LeaseColumns } from './lease-columns.ts';
 import type { LeaseItem, ShownState } from './lease-item.ts';
@@ -54,7 +55,7 @@ const w = useMessages(leasesMessages);
 const l = useMessages(locksMessages);
 
 const { name, isRead } = $derived(item);
-const { id, keyCount, grantedTtl } = $derived(item.row);
+const { id, keyCount, firstKey, grantedTtl } = $derived(item.row);
 const shownId = $derived(formatLeaseId(id));
 /** A search replaces the folder with the key that matches. */
 const isFolder = $derived(item.row.folder !== undefined && name.endsWith('/'));
@@ -85,7 +86,11 @@ const isNameless = $derived(item.row.hasLockKey === true && isLockKey(typedBytes
         </Badge>
       {/if}
       {#if keyCount !== null && keyCount > 1}
-        <span class="faint">{isFolder ? w('keyCount', { n: keyCount }) : w('moreKeys', { n: keyCount - 1 })}</span>
+        {#if isFolder && firstKey !== null}
+          <FolderKeys folder={name} {firstKey} count={keyCount} />
+        {:else}
+          <span class="faint">{w('moreKeys', { n: keyCount - 1 })}</span>
+        {/if}
       {/if}
       {#if isNameless && !isGone}<KeyValue {previews} shown={name} />{/if}
     {/if}

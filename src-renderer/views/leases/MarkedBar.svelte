@@ -23,6 +23,10 @@ const markedKeys = $derived(
   table.markedItems.reduce((sum, item) => sum + (item.row.keyCount ?? 0), 0),
 );
 const areRead = $derived(table.markedItems.every((item) => item.row.keyCount !== null));
+const hiddenCount = $derived.by(() => {
+  const listed = table.filter === 'ended' ? [] : table.visible;
+  return table.marked.size - listed.filter(({ row }) => table.marked.has(row.id)).length;
+});
 
 async function renewMarked(): Promise<void> {
   const ids = [...table.marked];
@@ -35,6 +39,7 @@ async function renewMarked(): Promise<void> {
 {#if table.omission !== null}<Notice tone="warn" testid="leases-omission">{omissionText(table, w)}</Notice>{/if}
 <div class="foot-bar" data-testid="leases-marked">
   <span class="med">{w('marked', { n: table.marked.size })}</span>
+  {#if hiddenCount > 0}<span class="t-warn" data-testid="leases-hidden">{w('markedHidden', { n: hiddenCount })}</span>{/if}
   <span class="faint grow">
     {areRead ? w('markedKeys', { count: keysText(markedKeys, w) }) : ''}
   </span>

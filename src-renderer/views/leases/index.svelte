@@ -276,6 +276,7 @@ function revoke(ids: readonly string[]): void {
     ondone={(id, ttl) => {
       // Open the new lease, so that the user can copy its ID.
       model.open(id);
+      show('leases');
       app.toasts.done(w('granted1', { id: formatLeaseId(id), ttl: formatTtl(ttl, app.i18n.language) }));
     }}
     onclose={() => (granting = false)}

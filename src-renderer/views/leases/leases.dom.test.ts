@@ -224,15 +224,42 @@ function openLock(part: Partial<Lock>, cluster: Partial<ClusterSummary> = {}) {
   return textOf;
 }
 
-test('finds a name that may be a registry, and opens it in Keys', async () => {
+test('finds a name that may be a registry, shows its queue, and warns before a release', async () => {
   const { fake, page, textOf } = open({ tab: 'locks', search: 'SMS' });
-  const navigate = vi.spyOn(page.app, 'navigate');
-  const undecidedNames = ['mail.rpc', 'sms.rpc'].map((name) => utf8Encode(name));
+  const lease = { ttl: 20, grantedTtl: 30 };
+  const possible = ['mail.rpc', 'sms.rpc'].map((name) =>
+    lockOf({ name: utf8Encode(name), lease, isPossible: true }),
+  );
   const list = { locks: [], checked: 2, leases: 2, isPartial: false };
-  fake.lastStream('leases.locks').push({ ...list, undecided: 2, undecidedNames });
-  expect(await textOf('locks-undecided')).toContain('2 such names are left out');
-  (await page.find('undecided-name')).click();
-  expect(navigate).toHaveBeenCalledWith('keys', { prefix: 'sms.rpc/' });
+  fake.lastStream('leases.locks').push({ ...list, possible, possibleCount: 2 });
+  expect(await textOf('locks-possible')).toContain('Possibly locks (2)');
+  await page.click('possible-lock');
+  expect(await textOf('lock-detail')).toMatch(
+    /sms\.rpc.*Queue.*may be a service registry.*Release…/,
+  );
+});
+
+test('opens a lease that is granted from the tab of locks', async () => {
+  const { fake, page } = open({ tab: 'locks' });
+  fake.answer('leases.grant', () => ({ id: ROW.id, ttl: 60 }));
+  await page.click('leases-grant');
+  await page.click('grant-submit');
+  await page.find('lease-left');
+});
+
+test('counts the selected leases that the filter hides', async () => {
+  const { page, textOf } = open({});
+  (await page.find('lease-row')).querySelector('input')?.click();
+  await page.find('leases-marked');
+  expect(page.view.querySelector('[data-testid=leases-hidden]')).toBeNull();
+  await page.type('leases-search', 'other');
+  expect(await textOf('leases-hidden')).toBe('1 hidden by the filter');
+});
+
+test('names a key of a lease that is named after its folder', async () => {
+  const keys = { keyCount: 2, firstKey: utf8Encode('/db/leader'), folder: utf8Encode('/db/') };
+  const { textOf } = open({}, { ...ROW, ...keys });
+  expect(await textOf('lease-row')).toContain('/db/ 2 keys: leader, …');
 });
 
 test('stops the clock of a lock in an outage', async () => {

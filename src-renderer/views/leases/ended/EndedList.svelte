@@ -13,6 +13,7 @@ import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatWhen } from '#lib/format.ts';
 import { wordSpans } from '#lib/text/search-words.ts';
+import FolderKeys from '../FolderKeys.svelte';
 import KeyValue from '../KeyValue.svelte';
 import type { LeasesModel } from '../leases-model.svelte.ts';
 import { leasesMessages } from '../messages.ts';
@@ -103,7 +104,7 @@ function onkey(event: KeyboardEvent): void {
                 <span class="mono faint">{formatLeaseId(lease.id)}</span>
               {:else if lease.folder !== undefined && table.words.length === 0}
                 <KeyName shown={displayBytes(lease.folder)} />
-                <span class="faint">{w('keyCount', { n: lease.keyCount })}</span>
+                <FolderKeys folder={displayBytes(lease.folder)} firstKey={first.key} count={lease.keyCount} />
               {:else}
                 {@const shown = displayBytes(first.key)}
                 <KeyName {shown} marks={wordSpans(shown, table.words, 0)} />

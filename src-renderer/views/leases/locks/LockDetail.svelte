@@ -143,6 +143,7 @@ function open({ key }: Contender): void {
     {@const canRelease = onrevoke !== null && access.canWrite(holder.key)}
     <footer>
       {@render holders?.(id)}
+      {#if canRelease && lock.isPossible}<p class="sm t-warn" data-testid="lock-possible">{w('possibleWarning')}</p>{/if}
       {#if canRelease}<p class="xs dim">{w('releaseText')}</p>{/if}
       <Button testid="lock-lease" onclick={() => onlease(id)}>{w('showLease')}</Button>
       {#if canRelease}

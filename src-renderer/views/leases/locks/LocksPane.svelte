@@ -15,7 +15,7 @@ import LockDetail from './LockDetail.svelte';
 import LockList from './LockList.svelte';
 import type { LocksModel } from './locks-model.svelte.ts';
 import { locksMessages } from './messages.ts';
-import UndecidedNames from './UndecidedNames.svelte';
+import PossibleLocks from './PossibleLocks.svelte';
 
 interface Props {
   model: LocksModel;
@@ -44,9 +44,9 @@ const method = $derived(joinSentences(w('method'), ...(gap ? [gap] : [])));
 
 {#if list === null && model.problem !== null}
   <ReadFailure title={w('failed')} text={errorText(model.problem)} testid="locks-failed" onretry={() => model.followLocks()} />
-{:else if list !== null && !list.isLoading && model.items.length === 0 && !hasSearched}
+{:else if list !== null && !list.isLoading && model.items.length + model.possible.length === 0 && !hasSearched}
   {@const store = cluster.kubernetes?.prefixes[0]}
-  {@const isExample = store === undefined && onrevoke !== null && !gap && !list.undecided}
+  {@const isExample = store === undefined && onrevoke !== null && !gap}
   <EmptyState
     title={w('emptyTitle')}
     text={isExample ? w('emptyText') : store === undefined ? method : joinSentences(w('inKubernetes'), gap || '')}
@@ -56,7 +56,6 @@ const method = $derived(joinSentences(w('method'), ...(gap ? [gap] : [])));
       <Button variant="primary" onclick={() => app.navigate('keys', { prefix: `${store}leases/` })}>{w('showLeaseObjects')}</Button>
     {/if}
     {#if isExample}<CommandLine command={etcdctl(cluster, 'lock', '/locks/demo')} testid="command" />{/if}
-    <UndecidedNames {model} />
   </EmptyState>
 {:else}
   <div class="bar">
@@ -69,13 +68,13 @@ const method = $derived(joinSentences(w('method'), ...(gap ? [gap] : [])));
       {:else if model.visible.length === 0 && (list === null || list.isLoading)}
         <EmptyState title={w('noMatchYet')} text={w('typeName')} testid="locks-loading" />
       {:else if model.visible.length === 0}
-        <EmptyState title={w('noMatch')} />
+        <EmptyState title={w(model.visiblePossible.length > 0 ? 'onlyPossible' : 'noMatch')} />
       {:else}
         <LockList bind:this={rows} {model} />
       {/if}
       <div class="method">
+        <PossibleLocks {model} />
         <p class="xs faint">{method}</p>
-        <UndecidedNames {model} />
       </div>
     </div>
     {#if model.chosen !== null}

@@ -33,11 +33,20 @@ export class LocksModel {
   /** Null until the first update. */
   readonly list = $derived(this.#task.latest);
   items = $state.raw<readonly LockItem[]>([]);
+  /** The names that may be service registries. */
+  possible = $state.raw<readonly LockItem[]>([]);
   readonly problem = $derived(this.#task.error ?? this.#lookup.error);
   query = $state('');
-  /** The first word of the query, which may be the start of a name. A slash alone would make etcd count most of its keys. */
-  readonly prefix = $derived(typedWords(this.query).find((word) => word !== '/') ?? '');
   chosenId = $state<string | null>(null);
+  /**
+   * The start of the names to look up: the first word of the query. A slash alone would make etcd count most of its keys.
+   * A chosen name that may be a registry takes precedence, because the list of all locks reads those rarely.
+   */
+  readonly prefix: string = $derived.by(() => {
+    const word = typedWords(this.query).find((one) => one !== '/') ?? '';
+    const chosen = this.visiblePossible.find(({ id }) => id === this.chosenId);
+    return chosen !== undefined && !(word !== '' && chosen.id.startsWith(word)) ? chosen.id : word;
+  });
   readonly #converted = new WeakMap<LockList, LockItem[]>();
   readonly #client: ContractClient;
   readonly #clusterId: string;
@@ -52,24 +61,12 @@ export class LocksModel {
   }
 
   /** The locks that have every word of the query in their name, or in a contender's client, value, lease or other key. */
-  readonly visible: readonly LockItem[] = $derived.by(() =>
-    typedWords(this.query.toLowerCase()).reduce(
-      (items, word) => items.filter(matcherOf(word)),
-      this.items,
-    ),
-  );
-
-  /** The names that may be service registries and have every word of the query, as display text. */
-  readonly undecided: readonly string[] = $derived.by(() => {
-    const words = typedWords(this.query.toLowerCase());
-    const found = [this.list, this.#lookup.latest].flatMap((list) => list?.undecidedNames ?? []);
-    const names = new Set(found.map((name) => displayBytes(name)));
-    return [...names].filter((name) => words.every((word) => name.toLowerCase().includes(word)));
-  });
+  readonly visible: readonly LockItem[] = $derived(this.#filter(this.items));
+  readonly visiblePossible: readonly LockItem[] = $derived(this.#filter(this.possible));
 
   /** Null if the chosen lock has been released by everyone. Another lock must not take its place under the pointer. */
   readonly chosen: LockItem | null = $derived(
-    this.items.find(({ id }) => id === this.chosenId) ?? null,
+    [...this.items, ...this.possible].find(({ id }) => id === this.chosenId) ?? null,
   );
 
   /** By lease ID. A lease that contends for several locks is listed with one that it holds, if any. */
@@ -120,6 +117,7 @@ export class LocksModel {
     this.#task.reset();
     this.#lookup.reset();
     this.items = [];
+    this.possible = [];
   }
 
   /** Returns the time left on the holder's lease; null without a lease and in a snapshot, and negative if overdue. */
@@ -131,14 +129,23 @@ export class LocksModel {
     return this.#clock.shownState(leaseState);
   }
 
-  /** Merges the latest results of both streams. */
+  #filter(locks: readonly LockItem[]): readonly LockItem[] {
+    const words = typedWords(this.query.toLowerCase());
+    return words.reduce((items, word) => items.filter(matcherOf(word)), locks);
+  }
+
+  /** Merges the latest results of both streams. For a possible lock, the lookup is the more recent one. */
   #update(): void {
-    const before = new Map(this.items.map((item) => [item.id, item.endMs]));
-    const found = [this.#lookup.latest, this.list].flatMap((list) =>
-      list === null ? [] : this.#itemsOf(list, before),
-    );
-    const merged = new Map(found.map((item) => [item.id, item]));
-    this.items = [...merged.values()].sort((a, b) => compareBytes(a.name, b.name));
+    const before = new Map([...this.items, ...this.possible].map((item) => [item.id, item.endMs]));
+    const merged = new Map<string, LockItem>();
+    for (const list of [this.#lookup.latest, this.list]) {
+      for (const item of list === null ? [] : this.#itemsOf(list, before)) {
+        if (!item.isPossible || !merged.has(item.id)) merged.set(item.id, item);
+      }
+    }
+    const sorted = [...merged.values()].sort((a, b) => compareBytes(a.name, b.name));
+    this.items = sorted.filter(({ isPossible }) => !isPossible);
+    this.possible = sorted.filter(({ isPossible }) => isPossible);
     this.chosenId ??= this.items[0]?.id ?? null;
   }
 
@@ -146,7 +153,7 @@ export class LocksModel {
   #itemsOf(list: LockList, before: ReadonlyMap<string, number | null>): LockItem[] {
     const nowMs = this.#nowMs();
     return this.#converted.getOrInsertComputed(list, () =>
-      list.locks.map((lock) => {
+      [...list.locks, ...(list.possible ?? [])].map((lock) => {
         const id = displayBytes(lock.name);
         const { lease } = lock;
         const endMs =

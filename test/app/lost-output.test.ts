@@ -114,6 +114,7 @@ const ON_CLUSTERS: Row[] = [
 /** These need a process of their own. */
 const AS_PROCESS: Row[] = [
   ['completion', 'bash', INCOMPLETE],
+  ['options', '', INCOMPLETE],
   ['__complete', '-- ke', INCOMPLETE],
   ['node', '--help', INCOMPLETE],
   ['node', '--version', INCOMPLETE],

@@ -1,5 +1,5 @@
 /** Finds the completions of a partly typed command line, from the command definitions and the saved clusters. */
-import type { Argument, Command, Option } from 'commander';
+import { type Argument, type Command, Help, type Option } from 'commander';
 import { expandHome } from '#base/fs/home.ts';
 import { hasHidden } from '#common/escapes.ts';
 import { ALL_PROFILE_FILES, readProfiles } from '#services/clusters/connections/profiles.ts';
@@ -69,7 +69,8 @@ function optionNamed(command: Command, flag: string): Option | undefined {
 async function valuesAt(position: Position, last: string): Promise<readonly string[]> {
   const { command, operands, option } = position;
   if (option !== undefined) return valuesOf(option, position);
-  const help = command.createHelp();
+  // A command's own help leaves out the shared options.
+  const help = new Help();
   if (last.startsWith('-')) return help.visibleOptions(command).flatMap(({ long }) => long ?? []);
   if (command.commands.length > 0) return help.visibleCommands(command).map((one) => one.name());
   const argument = command.registeredArguments[operands.length];

@@ -2,6 +2,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { rejectRewrittenKeys } from './git-bash.ts';
 import { nonEmpty } from './options.ts';
+import { referToTopic } from './shared-help.ts';
 
 const CONNECTION_SWITCHES = ['--insecure-skip-tls-verify'];
 const CONNECTION_FLAGS = [
@@ -19,6 +20,7 @@ const CONNECTION_FLAGS = [
   '--distinct-from',
   '--data-dir',
 ];
+const SECOND_LOGIN = /^--to-(user|password|cacert|cert|key|insecure-skip-tls-verify)$/;
 const LEADING_SWITCHES = [...CONNECTION_SWITCHES, '--json'];
 const LEADING_FLAGS = [...CONNECTION_FLAGS, '--json', '--write-out', '-w'];
 /** The commands that have subcommands. */
@@ -64,13 +66,11 @@ export function applyConventions(command: Command): void {
   if (command.registeredArguments.some((argument) => argument.name() === 'cluster')) {
     command.option('--cluster <cluster>', 'the same as the argument', nonEmpty);
   }
-  // The flags of a saved connection are the subject of these commands.
-  if (!has('--cluster') || command.parent?.name() === 'connections') return;
-  const isConnection = ({ long = '' }: Option) => CONNECTION_FLAGS.includes(long);
-  for (const option of command.options.filter(isConnection))
-    option.helpGroup('Connection options:');
-  // Commander lists the groups in the order of their first options.
-  (command.options as Option[]).sort((a, b) => Number(isConnection(a)) - Number(isConnection(b)));
+  // The connection flags are the subject of these commands.
+  const isSubject = command.parent?.name() === 'connections' || command.name() === 'options';
+  const isShared = ({ long = '' }: Option) =>
+    CONNECTION_FLAGS.includes(long) || SECOND_LOGIN.test(long);
+  referToTopic(command, has('--cluster') && !isSubject ? command.options.filter(isShared) : []);
 }
 
 function addWriteOut(command: Command): void {

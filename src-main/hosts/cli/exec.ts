@@ -9,6 +9,7 @@ import { findMember, surveyMembers } from './find-member.ts';
 import type { Output } from './output/output.ts';
 import { withChildCommand } from './run/child-command.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
+import { CLUSTER_VARIABLE } from './target/default-cluster.ts';
 
 /** The variables that select a server or an identity. Inherited ones could be meant for another cluster. */
 const REPLACED =
@@ -79,7 +80,9 @@ function borrow(
 
 async function environmentOf(access: ClientAccess): Promise<NodeJS.ProcessEnv> {
   const { endpoints, ca, cert, key, skipVerify, user } = access;
-  const inherited = Object.entries(process.env).filter(([name]) => !REPLACED.test(name));
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !REPLACED.test(name) && name !== CLUSTER_VARIABLE,
+  );
   const password = user && (await readFile(user.passwordFile, 'utf8'));
   if (user !== undefined) await rm(user.passwordFile);
   if (password === '') {

@@ -19,6 +19,7 @@ import { addExec, addLeases, addRequests } from './program-cluster-tools.ts';
 import { addCompletion } from './program-completion.ts';
 import { addOpen, noSandboxOption } from './program-open.ts';
 import { addRun } from './run/program.ts';
+import { addOptionsTopic } from './shared-help.ts';
 import { addStatus } from './status/program.ts';
 import { addStorage } from './storage/program.ts';
 import { StrictCommand } from './strict-command.ts';
@@ -112,6 +113,7 @@ export function buildProgram(
     exec: addExec,
     doctor: addDoctor,
     backup: addBackup,
+    options: addOptionsTopic,
   };
   // A named command starts faster without the others. Help, completion and a misspelled name need all of them.
   const named = Object.entries(definitions).find(([name]) => name === args[0])?.[1];

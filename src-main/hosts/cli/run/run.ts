@@ -14,6 +14,7 @@ import {
 import { shellQuote } from '../environment.ts';
 import type { Output } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';
+import { CLUSTER_VARIABLE } from '../target/default-cluster.ts';
 import { withChildCommand } from './child-command.ts';
 import { CONTROL_VARIABLE, serveControl } from './run-control.ts';
 
@@ -43,6 +44,7 @@ export function runCommand(
       // This process may be killed before it can report the command's pid.
       await cluster.guard(`${CONTROL_VARIABLE}=${control}`);
       const env = { ...process.env };
+      delete env[CLUSTER_VARIABLE];
       if (variables !== undefined || rest.tls)
         for (const name of DEFAULT_VARIABLES) delete env[name];
       Object.assign(env, cluster.env, { [CONTROL_VARIABLE]: control });

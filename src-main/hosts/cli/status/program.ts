@@ -5,7 +5,7 @@ import type { Output } from '../output/output.ts';
 import type { StatusFlags } from './status.ts';
 
 const STATUS_HELP = `
-Without a cluster or --endpoints, it uses etcdctl's variables, or else the only saved cluster.
+If no flag or variable selects a cluster and several are saved, it prints one line for each.
 BEHIND counts the log entries that a member has not applied yet, and "-" means unknown.
 It waits 3 s for a member, or twice as long if none responds; --dial-timeout changes that,
 and also waits for a server that is still starting, or with --all-members for every member.

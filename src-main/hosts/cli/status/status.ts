@@ -13,6 +13,7 @@ import { suggest } from '../suggested-command.ts';
 import { type ClusterFlags, withCluster } from '../target/cluster.ts';
 import { type Explained, explainFailedConnection } from '../target/failed-connection.ts';
 import { type Route, routeArguments } from '../target/route.ts';
+import { SeveralClustersError } from '../target/saved-clusters.ts';
 import {
   failsHealthCheck,
   hasProblem,
@@ -51,14 +52,40 @@ export async function showStatus(
     throw new UsageError('the cluster was given twice', 'omit the name, --cluster or --endpoints');
   }
   const named = cluster === undefined ? flags : { ...flags, cluster };
-  const { overview, route, hint } = await examine(named, output);
-  const { sentence, servesWrites, alarms } = healthOf(overview);
+  return showOne(named, output).catch((error: unknown) => {
+    // A login or --all-members is meant for one cluster.
+    const isBare = (flags.user ?? flags.cert ?? flags.allMembers) === undefined;
+    if (error instanceof SeveralClustersError && isBare) return showAll(flags, output);
+    throw error;
+  });
+}
+
+/** Prints one line for each saved cluster, which is examined with its saved login. */
+async function showAll(flags: StatusFlags, output: Output): Promise<number> {
+  const overviews = await withSharedFolder(flags, async (client) => {
+    const saved = (await client.call('clusters.list', {})).filter(({ kind }) => kind !== 'test');
+    return Promise.all(saved.map((cluster) => examined(client, cluster)));
+  });
+  for (const overview of overviews) {
+    const route = { cluster: overview.cluster.id, dataDir: flags.dataDir, credentials: [] };
+    output.out(flags.json ? jsonOf(overview, route) : `${healthOf(overview).sentence}\n`);
+  }
+  return overviews.some(failsHealthCheck) ? EXIT_FAILURE : EXIT_OK;
+}
+
+function jsonOf(overview: ClusterOverview, route: Route): string {
+  const { servesWrites, alarms } = healthOf(overview);
+  const members = overview.nodes.map((node) => memberJson(node, overview));
+  return `${JSON.stringify({ ...statusJson(overview, route), servesWrites, alarms, members })}\n`;
+}
+
+async function showOne(flags: StatusFlags, output: Output): Promise<number> {
+  const { overview, route, hint } = await examine(flags, output);
   if (flags.json) {
-    const members = overview.nodes.map((node) => memberJson(node, overview));
-    const status = { ...statusJson(overview, route), servesWrites, alarms, members };
-    output.out(`${JSON.stringify(status)}\n`);
+    output.out(jsonOf(overview, route));
   } else {
     const problems = problemLines(overview).map((line) => `${line}\n`);
+    const { sentence } = healthOf(overview);
     output.out(`${sentence}\n\n${memberTable(overview)}\n${problems.join('')}`);
     output.err(hint === undefined ? nextStep(overview, route) : `hint: ${hint}\n`);
   }

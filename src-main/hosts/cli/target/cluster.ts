@@ -19,6 +19,7 @@ import type { Output } from '../output/output.ts';
 import { completeHint, dataDirFlag, suggest } from '../suggested-command.ts';
 import { type Addresses, type AddressFlags, addressOf } from './address.ts';
 import { credentialRoute, promptedPassword, tlsOf } from './credentials.ts';
+import { defaultCluster } from './default-cluster.ts';
 import { reportIdentity } from './identity-notices.ts';
 import { etcdCredentials } from './inherited.ts';
 import { addressList, describeOtherList, savedList } from './operation-lists.ts';
@@ -30,7 +31,7 @@ import {
 import { type Route, routeArguments } from './route.ts';
 import { separateAccess } from './saved-access.ts';
 import { isAnySaved } from './saved-addresses.ts';
-import { clusterAt, onlyCluster } from './saved-clusters.ts';
+import { clusterAt, onlyCluster, requireMatch } from './saved-clusters.ts';
 import { waitForServer } from './server-start.ts';
 import { type SnapshotFlags, withSnapshot } from './snapshot.ts';
 import { type StoreFlags, storeAccess, storeCredentials } from './store.ts';
@@ -124,7 +125,8 @@ export async function withCluster<T>(
   }
   const addresses =
     flags.cluster === undefined ? await addressOf(flags, flags.env ?? process.env) : null;
-  if (addresses !== null && !(await isAnySaved(addresses, flags.dataDir ?? defaultDataDir()))) {
+  const isByAddress = addresses !== null && defaultCluster(flags) === undefined;
+  if (isByAddress && !(await isAnySaved(addresses, flags.dataDir ?? defaultDataDir()))) {
     return atAddresses(addresses, undefined, command);
   }
   return inDataFolder(addresses, true, command);
@@ -157,6 +159,7 @@ async function inDataFolder<T>(
       };
       if (addresses === null) return use(await named(client, command));
       const match = await clusterAt(addresses, client);
+      if (defaultCluster(flags) !== undefined) requireMatch(await named(client, command), match);
       if (match?.isExact) return use(match.cluster);
       // The addresses may still lead to the saved cluster, so its protections apply. Its credentials are not sent.
       return () => atAddresses(addresses, match?.cluster, command);
@@ -167,10 +170,11 @@ async function inDataFolder<T>(
 
 async function named<T>(client: ContractClient, { flags, output }: Command<T>) {
   const clusters = await client.call('clusters.list', {});
-  if (flags.cluster === undefined) return onlyCluster(clusters, process.env, flags.dataDir);
-  const found = findCluster(clusters, flags.cluster);
+  const wanted = flags.cluster ?? defaultCluster(flags);
+  if (wanted === undefined) return onlyCluster(clusters, process.env, flags.dataDir);
+  const found = findCluster(clusters, wanted);
   if (flags.isLocalOnly === true) requireLocal(found, client);
-  const warning = sharedNameWarning(clusters, flags.cluster, client);
+  const warning = sharedNameWarning(clusters, wanted, client);
   if (warning !== '') output.err(warning);
   return found;
 }

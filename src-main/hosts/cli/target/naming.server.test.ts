@@ -94,6 +94,38 @@ describe.runIf(hasEtcd)('cluster selection', () => {
     for (const [args, env] of cases) expect(await put(args, env), `${args}`).toMatch(/^2 /);
   });
 
+  it('uses RAFTDECK_CLUSTER unless a flag names a cluster, and refuses a contradiction', async () => {
+    await save('far', [far.address]);
+    const env = { RAFTDECK_CLUSTER: 'far' };
+    const contradiction = { ...env, ETCDCTL_ENDPOINTS: near.address };
+    const refusal = /^2 .*RAFTDECK_CLUSTER names far, but ETCDCTL_ENDPOINTS/;
+    expect(await put([], contradiction)).toMatch(refusal);
+    expect(await raftdeck(dir, ['keys', 'get', '/k/1'], contradiction)).toMatchObject({ code: 2 });
+    await save('near', [near.address]);
+    expect(await put([], contradiction)).toMatch(refusal);
+    expect(await put([], env)).toBe('far');
+    expect(await put([], { ...env, ETCDCTL_ENDPOINTS: far.address })).toBe('far');
+    expect(await put(['--cluster', 'near'], env)).toBe('near');
+    expect(await put(['--endpoints', near.address], env)).toBe('near');
+    expect(await put([], { RAFTDECK_CLUSTER: 'gone' })).toMatch(/^[12] .*gone/);
+    expect(await put([], { RAFTDECK_CLUSTER: '' })).toMatch(/^2 .*there are 2 clusters/);
+  });
+
+  it('prints the status of each cluster if none is selected', async () => {
+    await save('near', [near.address]);
+    await save('far', [far.address]);
+    const { code, stdout } = await raftdeck(dir, ['status']);
+    expect([code, stdout.trim().split('\n').sort()]).toEqual([
+      0,
+      [expect.stringMatching(/^far is healthy/), expect.stringMatching(/^near is healthy/)],
+    ]);
+    await app.client.call('clusters.createLocal', { name: 'idle', nodes: 1, start: false });
+    expect(await raftdeck(dir, ['status'])).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/^idle is stopped/m),
+    });
+  });
+
   it('rejects addresses that match several saved clusters', async () => {
     await save('one', [near.address]);
     await save('two', [far.address]);

@@ -6,6 +6,7 @@ import type { Output } from '../output/output.ts';
 import { addressOf } from './address.ts';
 import type { ClusterFlags, Target } from './cluster.ts';
 import { promptedPassword } from './credentials.ts';
+import { defaultCluster } from './default-cluster.ts';
 import type { DirectRead } from './direct.ts';
 import { etcdCredentials } from './inherited.ts';
 import { isAnySaved } from './saved-addresses.ts';
@@ -56,7 +57,7 @@ export async function readCluster<T>(
 async function findUnsavedEndpoints(flags: ClusterFlags): Promise<string[] | null> {
   const { cluster, snapshot, commandTimeout, dialTimeout, dataDir = defaultDataDir() } = flags;
   if ((cluster ?? snapshot ?? commandTimeout ?? dialTimeout) !== undefined) return null;
-  if (productOf(flags.endpoints ?? '') !== undefined) return null;
+  if ((defaultCluster(flags) ?? productOf(flags.endpoints ?? '')) !== undefined) return null;
   const addresses = await addressOf(flags, flags.env ?? process.env);
   return addresses === null || (await isAnySaved(addresses, dataDir)) ? null : addresses.endpoints;
 }

@@ -1,5 +1,6 @@
 /** Decides which saved cluster a command refers to if it has no --cluster. */
 
+import { shownName } from '#common/escapes.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { hostAndPort, parseEndpoint } from '#remote/endpoint.ts';
@@ -10,7 +11,10 @@ import { currentOverview, runningEndpoints } from '../clusters/cluster-state.ts'
 import { UsageError } from '../output/output.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 import type { Addresses } from './address.ts';
+import { CLUSTER_VARIABLE } from './default-cluster.ts';
 import { isSameSocket } from './saved-addresses.ts';
+
+export class SeveralClustersError extends UsageError {}
 
 /** Throws UsageError unless exactly one cluster is saved. */
 export function onlyCluster(
@@ -28,7 +32,10 @@ export function onlyCluster(
   }
   if (second !== undefined) {
     const message = `there are ${clusters.length} clusters: ${clusters.map(title).join(', ')}`;
-    throw new UsageError(message, 'select one with --cluster');
+    throw new SeveralClustersError(
+      message,
+      `select one with --cluster, or set ${CLUSTER_VARIABLE}`,
+    );
   }
   // etcdctl falls back to this machine if the variable is empty, and never to a remote cluster.
   if (first.kind === 'remote' && env.ETCDCTL_ENDPOINTS === '') {
@@ -70,6 +77,14 @@ export async function clusterAt(
     `the addresses match ${matches.length} saved clusters: ${names}`,
     'select one with --cluster',
   );
+}
+
+/** Throws UsageError unless the addresses in etcdctl's variables are those of the default cluster. */
+export function requireMatch(cluster: ClusterSummary, match: AddressMatch | null): void {
+  if (match?.isExact && match.cluster.id === cluster.id) return;
+  const other = process.env.ETCDCTL_DISCOVERY_SRV ? 'ETCDCTL_DISCOVERY_SRV' : 'ETCDCTL_ENDPOINTS';
+  const message = `${CLUSTER_VARIABLE} names ${shownName(cluster.name)}, but ${other} has other addresses`;
+  throw new UsageError(message, 'unset one of them, or select the cluster with --cluster');
 }
 
 /** Returns the addresses of a cluster that cannot lead to a different server from this machine. */

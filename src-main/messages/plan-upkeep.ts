@@ -64,6 +64,14 @@ export const UPKEEP_STEPS = {
     en: 'Only if a member is still too full, or the NOSPACE alarm returns: compact the history and free its space with raftdeck storage reclaim.',
     zh: '仅当仍有成员过满或 NOSPACE 告警再次出现时：请用 raftdeck storage reclaim 压缩历史并释放其空间。',
   },
+  'make-space-first': {
+    en: 'The current values alone nearly fill the quota, which a reclaim would not change. Find the largest keys with raftdeck keys usage and delete those that you no longer need, or raise --quota-backend-bytes on one member at a time.',
+    zh: '当前值本身就几乎占满了配额，回收无法改变这一点。请用 raftdeck keys usage 找出最大的键并删除不再需要的键，或逐个成员调高 --quota-backend-bytes。',
+  },
+  'make-space-first-local': {
+    en: 'The current values alone nearly fill the quota, which a reclaim would not change. Delete the keys that you no longer need, or choose Raise quota in Storage.',
+    zh: '当前值本身就几乎占满了配额，回收无法改变这一点。请删除不再需要的键，或在“存储”中调高配额。',
+  },
   'make-space': {
     en: 'Only if the database is still too full: find the largest keys with raftdeck keys usage and delete them, or raise --quota-backend-bytes on one member at a time. Then reclaim the space again.',
     zh: '仅当数据库仍然过满时：请用 raftdeck keys usage 找出最大的键并删除，或逐个成员调高 --quota-backend-bytes，然后再次回收空间。',

@@ -382,8 +382,9 @@ export class AppState implements AppContext {
     if (file !== undefined) void this.snapshotOpener.openFile(file);
   }
 
-  openBackup(cluster: ClusterSummary): void {
+  openBackup(cluster: ClusterSummary, proposedPath = ''): void {
     this.openSnapshot();
+    this.snapshotOpener.typedPath = proposedPath;
     this.snapshotOpener.openedFrom = storageIdOf(cluster);
   }
 

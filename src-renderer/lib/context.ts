@@ -112,7 +112,7 @@ export interface AppContext {
   /** Shows the dialog that opens a snapshot, and starts opening `file` if it is given. */
   openSnapshot(file?: File): void;
   /** Shows the same dialog for a backup of this cluster, with which the snapshot is then compared. */
-  openBackup(cluster: ClusterSummary): void;
+  openBackup(cluster: ClusterSummary, proposedPath?: string): void;
   closeSnapshot(clusterId: string): void;
   /** Opens the dialog that saves diagnostics. */
   showDiagnostics(): void;

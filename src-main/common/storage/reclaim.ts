@@ -33,3 +33,11 @@ export function needsOnlyDefragmentation({
       dbSizeInUseBytes < WARN_SHARE * (quotaBytes ?? ASSUMED_QUOTA_BYTES),
   );
 }
+
+/** Returns the number of readable revisions, or null if the compact revision is unknown. */
+export function readableRevisions({
+  revision,
+  compactRevision,
+}: Pick<StorageView, 'revision' | 'compactRevision'>): number | null {
+  return compactRevision === null ? null : revision - Math.max(1, compactRevision) + 1;
+}

@@ -3,6 +3,7 @@ import type { Disposable } from '#base/disposable.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { differingNames, divergenceOf } from '#common/members/divergence.ts';
 import { nearMs } from '#common/storage/forecast.ts';
+import { futileBytes } from '#common/storage/futile-reclaim.ts';
 import { quotaWarning } from '#common/storage/quota-warning.ts';
 import type { CallOutput, CallParsed } from '#contract/calls.ts';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -125,7 +126,7 @@ export class StorageInspector implements Disposable {
       openCopy: (...request) => this.openCopy(...request),
       timeline: options.timeline,
       user: () => access.name,
-      isInUseStale: (bounds) => this.#isInUseStale(bounds),
+      isInUseStale: (bounds) => this.#isInUseStale(bounds, monitor.overview()),
     });
     this.writes = new WriteSampler({
       etcd: options.etcd,
@@ -244,7 +245,7 @@ export class StorageInspector implements Disposable {
 
   /** The current quota is accepted too, which resumes an interrupted restart. */
   async raiseQuota(quotaBytes: number): Promise<void> {
-    const current = this.#quotaBytes();
+    const current = this.#quotaBytes(this.#monitor.overview());
     if (current === null) throw failure('Unsupported', storageMessage('noQuota'));
     if (quotaBytes < current) {
       throw failure('InvalidArgument', storageMessage('quotaLower', { bytes: current }));
@@ -338,17 +339,17 @@ export class StorageInspector implements Disposable {
 
   /** Only the plan for a filling database needs it, and every change causes a new diagnosis. */
   #reportGrowth(overview: ClusterOverview): void {
-    const evidence =
-      overview.cluster.quotaWarning &&
-      growthEvidence(overview, this.samples.forecast(overview.nodes), this.writes.recent());
+    const evidence = overview.cluster.quotaWarning && {
+      ...growthEvidence(overview, this.samples.forecast(overview.nodes), this.writes.recent()),
+      isReclaimFutile: futileBytes(this.#view(overview), this.usage.lastScan, true) !== null,
+    };
     this.#monitor.setGrowth(evidence);
   }
 
   /** Raftdeck's own nodes and snapshot files report an exact size. */
-  #isInUseStale(bounds: ScanBounds): boolean {
-    const cluster = this.#monitor.summary();
+  #isInUseStale(bounds: ScanBounds, { cluster, nodes }: ClusterOverview): boolean {
     const mayLag = can(cluster, 'raft') && !can(cluster, 'ownStorage');
-    const sized = this.#monitor.overview().nodes.filter(({ dbSizeBytes }) => dbSizeBytes !== null);
+    const sized = nodes.filter(({ dbSizeBytes }) => dbSizeBytes !== null);
     const members = sized.map(({ name }) => name);
     return mayLag && this.#inUseLag.isStale(bounds, members);
   }
@@ -408,9 +409,9 @@ export class StorageInspector implements Disposable {
     return { setting, waiting, isCut: waiting.length > 0 };
   }
 
-  #quotaBytes(): number | null {
-    if (can(this.#monitor.summary(), 'database')) return null;
-    const reported = this.#monitor.overview().nodes.flatMap(({ quotaBytes }) => quotaBytes ?? []);
+  #quotaBytes({ cluster, nodes }: ClusterOverview): number | null {
+    if (can(cluster, 'database')) return null;
+    const reported = nodes.flatMap(({ quotaBytes }) => quotaBytes ?? []);
     const smallest = reported.length === 0 ? null : Math.min(...reported);
     return this.#supervisor === null ? smallest : quotaOf(this.#supervisor.definition);
   }
@@ -427,14 +428,14 @@ export class StorageInspector implements Disposable {
     return [{ name, memberId, role, ...sizes, ...(isCopied ? { isCopied } : {}) }];
   }
 
-  #view(): StorageView {
-    const { cluster, nodes, revision, atMs } = this.#monitor.overview();
+  #view(overview: ClusterOverview = this.#monitor.overview()): StorageView {
+    const { cluster, nodes, revision, atMs } = overview;
     const compactRevision = this.#probe.compactRevision;
     const bounds = { compactRevision: compactRevision ?? 0, revision: revision ?? 0 };
     return {
       ...(cluster.store === undefined ? {} : { store: cluster.store }),
       members: nodes.flatMap((node) => this.#memberOf(node)),
-      quotaBytes: this.#quotaBytes(),
+      quotaBytes: this.#quotaBytes(overview),
       revision: revision ?? 0,
       compactRevision,
       compactedAtMs: this.#compactionTime.of(compactRevision),
@@ -448,7 +449,7 @@ export class StorageInspector implements Disposable {
       forecast: this.samples.forecast(nodes),
       unreachable: nodes.filter((node) => node.dbSizeBytes === null).map(unreachableReason),
       defragNeedsRoom: this.#defragNeedsRoom,
-      isInUseStale: this.#isInUseStale(bounds),
+      isInUseStale: this.#isInUseStale(bounds, overview),
       atMs,
     };
   }

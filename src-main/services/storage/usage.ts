@@ -100,6 +100,10 @@ export class UsageInspector {
     return { scan: last.scan, ...last.tree.level(prefix, order, limit) };
   }
 
+  get lastScan(): UsageScan | null {
+    return this.#last?.scan ?? null;
+  }
+
   forget(): void {
     this.#last = null;
   }

@@ -16,13 +16,12 @@ const { app }: { app: AppState } = $props();
 const t = useT();
 const w = useMessages(openSnapshotMessages);
 
-let path = $state('');
 let input: HTMLInputElement | undefined = $state();
 const opener = $derived(app.snapshotOpener);
 const opening = $derived(opener.opening);
 const problem = $derived(opener.problem);
 /** File managers copy a path with quotes. */
-const typed = $derived(path.trim().replace(/^(["'])(.*)\1$/, '$2'));
+const typed = $derived(opener.typedPath.trim().replace(/^(["'])(.*)\1$/, '$2'));
 
 function submit(): void {
   if (typed !== '' && opening === null) opener.openPath(typed);
@@ -75,7 +74,7 @@ function close(): void {
     {/if}
   </div>
   <TextField
-    bind:value={path}
+    bind:value={opener.typedPath}
     label={w('path')}
     hint={w('pathHint')}
     placeholder="/var/backups/etcd/snapshot.db"

@@ -19,6 +19,7 @@ export type OpenProblem =
 export class SnapshotOpener {
   opening = $state.raw<Opening | null>(null);
   problem = $state.raw<OpenProblem | null>(null);
+  typedPath = $state('');
   /** The storage id of the cluster for which the user is opening a snapshot, if there is one. */
   openedFrom: string | undefined;
   readonly #client: Pick<ContractClient, 'call' | 'open'>;

@@ -3,6 +3,7 @@ import { onMount, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import { differingNames, divergenceOf } from '#common/members/divergence.ts';
 import { type DownloadRisk, downloadRisk } from '#common/snapshots/download-risk.ts';
+import { futileBytes } from '#common/storage/futile-reclaim.ts';
 import { quotaUse } from '#common/storage/quota-warning.ts';
 import Figures from '#components/Figures.svelte';
 import Notice from '#components/Notice.svelte';
@@ -38,7 +39,7 @@ import { StorageModel } from './storage-model.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
 import { usageMessages } from './usage/messages.ts';
 import Remedies from './usage/Remedies.svelte';
-import { futileBytes, reclaimableOf } from './usage/reclaim-estimate.ts';
+import { reclaimableOf } from './usage/reclaim-estimate.ts';
 import UsageMap from './usage/UsageMap.svelte';
 import UsageTable from './usage/UsageTable.svelte';
 import DownloadPrompt from './writes/DownloadPrompt.svelte';
@@ -68,6 +69,7 @@ let dialog = $state<StorageDialog | null>(null);
 let map: ReturnType<typeof UsageMap> | undefined = $state();
 /** A download that waits for the user's answer to a warning. */
 let riskyDownload = $state.raw<{ risk: DownloadRisk; start: () => void } | null>(null);
+let lastBackupFile = $state('');
 let windowPx = $state(0);
 
 const chartPx = $derived(Math.min(380, Math.max(200, Math.round(0.29 * windowPx))));
@@ -376,10 +378,10 @@ async function disarm(type: AlarmType, requiresAll: boolean): Promise<void> {
         <UsageTable model={usage} report={usage.report} onopen={(entry) => map?.open(entry)} />
       {/if}
     </div>
-    <BackupsSection {cluster} {client} {snapshot} command={saveCommand} refusal={rootReason} {download} onrestore={() => open('restore')} />
+    <BackupsSection bind:lastFile={lastBackupFile} {cluster} {client} {snapshot} command={saveCommand} refusal={rootReason} {download} onrestore={() => open('restore')} />
     <!-- A dialog must not start from the sizes of an earlier visit. -->
     {#if earlier === null}
-      <StorageDialogs bind:dialog {cluster} {client} {model} {view} {nodes} {clientSettings} {reclaim} {hashes} />
+      <StorageDialogs bind:dialog {cluster} {client} {model} {view} {nodes} {clientSettings} {reclaim} {hashes} {lastBackupFile} />
     {/if}
   {:else if model.problem !== null}
     <ReadFailure title={w('failedTitle')} text={errorText(model.problem)} testid="storage-failed" onretry={() => model.followStorage()} />

@@ -22,14 +22,17 @@ import { storageToolMessages } from './tool-messages.ts';
 interface Props {
   client: ContractClient;
   clusterName: string;
+  /** The path of the last backup. */
+  proposed?: string;
   /** `wasOpen` is false if the user closed the dialog during the restore. */
   ondone: (cluster: ClusterSummary, wasOpen: boolean) => void;
   onclose: () => void;
 }
 
-const { client, clusterName, ondone, onclose }: Props = $props();
+const { client, clusterName, proposed = '', ondone, onclose }: Props = $props();
 const w = useMessages(storageToolMessages);
 const form = untrack(() => new RestoreForm(client, clusterName));
+form.file = untrack(() => proposed);
 const close = whileMounted(() => onclose());
 const file = $derived(form.entry ?? (form.file.trim() || 'snapshot.db'));
 const node = $derived(

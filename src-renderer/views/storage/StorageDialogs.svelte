@@ -36,9 +36,10 @@ interface Props {
   clientSettings: ClientSettings;
   reclaim: ReclaimRun;
   hashes: HashCheck;
+  lastBackupFile: string;
 }
 
-let { dialog = $bindable(), cluster, client, model, view, nodes, clientSettings, reclaim, hashes }: Props = $props();
+let { dialog = $bindable(), cluster, client, model, view, nodes, clientSettings, reclaim, hashes, lastBackupFile }: Props = $props();
 const app = useApp();
 const w = useMessages(storageMessages);
 const tools = useMessages(storageToolMessages);
@@ -118,6 +119,7 @@ function onreclaimed(result: string | null): void {
   <RestoreDialog
     {client}
     clusterName={cluster.name}
+    proposed={lastBackupFile}
     ondone={(made, wasOpen) => {
       if (wasOpen) app.goTo(made.id, 'storage');
       else app.toasts.done(tools('restored', { name: made.name }));

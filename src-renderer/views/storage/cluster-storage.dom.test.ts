@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -23,11 +23,12 @@ async function shown(
   fake.answer('storage.usagePlan', () => plan);
   const cluster = summary(change);
   const props = { cluster, client: fake.client, overview: latest, params: {} };
-  const rendered = renderInApp(ClusterStorage, props, fakeApp({ cluster }));
+  const app = fakeApp({ cluster });
+  const rendered = renderInApp(ClusterStorage, props, app);
   fake.lastStream('storage.follow').push(view(state));
   await settled();
   const scans = () => fake.streams.filter(({ name }) => name === 'storage.scanUsage').length;
-  return { ...rendered, fake, scans };
+  return { ...rendered, app, fake, scans };
 }
 
 function refusal(id: string): ContractCallError {
@@ -126,4 +127,20 @@ test('shows the entire plan, and takes the steps that concern the storage', asyn
   expect(fake.lastStream('storage.snapshot').input).toMatchObject({ node: 'b' });
   await click('step-disarm-corrupt');
   expect(fake.lastCall('storage.disarm').input).toMatchObject({ type: 'CORRUPT' });
+});
+
+test('the dialogs that restore a backup propose the last one', async () => {
+  // happy-dom has no popovers.
+  HTMLElement.prototype.showPopover = () => {};
+  onTestFinished(() => void Reflect.deleteProperty(HTMLElement.prototype, 'showPopover'));
+  const { fake, app, find, click } = await shown({});
+  const last = { file: '/backups/dev-1.db', atMs: 0, bytes: 1 };
+  fake.lastCall('backups.status').resolve({ last, failure: null, folder: '/backups' });
+  const openBackup = vi.spyOn(app, 'openBackup');
+  await click('restore-open');
+  await click('menu-restore-keys');
+  expect(openBackup).toHaveBeenCalledWith(expect.anything(), last.file);
+  await click('restore-open');
+  await click('menu-restore-new');
+  expect(await find('restore-file')).toHaveProperty('value', last.file);
 });

@@ -2,12 +2,12 @@
 
 import { NEAR_MS, nearMs } from '#common/storage/forecast.ts';
 import { quotaUse } from '#common/storage/quota-warning.ts';
+import { readableRevisions } from '#common/storage/reclaim.ts';
 import type { Figure } from '#components/Figures.svelte';
 import { splitUnit } from '#components/figure-unit.ts';
 import type { Forecast, StorageView } from '#contract/storage/view.ts';
 import { formatBytes, formatInteger, roundDuration } from '#lib/format.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
-import { readableRevisions } from './compaction/compact-plan.ts';
 import type { figureMessages } from './figure-messages.ts';
 import { alarmsOf, fullest, gauges, hasFreeSpace, hasMixedQuotas } from './quota.ts';
 import type { Reclaimable } from './usage/reclaim-estimate.ts';

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { forecastLimitBytes } from '#common/storage/forecast.ts';
+import { readableRevisions } from '#common/storage/reclaim.ts';
 import { points, revisionsPerSecond } from '#components/plots/samples.ts';
 import { CompactForm, type StoreRange } from './compaction/compact-form.svelte.ts';
-import { planCompaction, readableRevisions } from './compaction/compact-plan.ts';
+import { planCompaction } from './compaction/compact-plan.ts';
 import { fullest, gauges, suggestedQuotaBytes } from './quota.ts';
 import { isQuotaVisible } from './size/growth.ts';
 import { member, view } from './testing/states.ts';

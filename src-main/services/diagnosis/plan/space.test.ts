@@ -58,6 +58,17 @@ test('names the last writer before the alarm, which has no rate', () => {
   expect(stop?.text.text).toMatch(/^Stop .* \/jobs\/\*, .* before the alarm/);
 });
 
+test.each([true, false])('makes space first if a reclaim is futile (alarm: %s)', (hasAlarm) => {
+  const steps = stepsFor({ writer: null, download: null, isReclaimFutile: true }, hasAlarm);
+  expect(steps.map(({ id, isFallback }) => (isFallback ? `${id}?` : id))).toEqual([
+    'find-growth',
+    'make-space',
+    'save-if-full?',
+    'reclaim-if-full?',
+    'verify',
+  ]);
+});
+
 describe.each([40, 90])('a filling database at %i percent of its quota', (percent) => {
   const autoCompaction = (writer: GrowthEvidence['writer']) =>
     stepsFor({ writer, download: null }, false, percent).find(({ id }) => id === 'auto-compact');
@@ -95,6 +106,7 @@ function stepsForFull(inUseMib: number, hasFailed: boolean, other: Partial<Situa
     hasNoSpaceAlarm: true,
     difference: null,
     deployment: null,
+    growth: undefined,
     members: [member],
     ...other,
   };

@@ -58,11 +58,15 @@ export function freeSpace(draft: Draft): void {
   const remedy = full.length === 0 ? 'none' : remedyOf(draft);
   const hasFailed = listFailed(draft).length > 0;
   if (remedy === 'raise') raiseQuota(draft, full);
-  if (remedy === 'compact') {
+  const isFutile = remedy === 'compact' && draft.situation.growth?.isReclaimFutile === true;
+  if (isFutile) {
+    makeSpace(draft, full, 'first');
+    offerReclaim(draft, [...full, ...uncompacted, ...fragmented]);
+  } else if (remedy === 'compact') {
     compact(draft, [...full, ...uncompacted, ...fragmented], 0);
     if (hasFailed) offerHigherQuota(draft, full);
     if (hasFailed) disarm(draft, full);
-    offerSpace(draft, full);
+    makeSpace(draft, full, 'ifStillFull');
   } else {
     const shrinking = [...(remedy === 'defragment' ? full : []), ...fragmented];
     if (uncompacted.length > 0) compact(draft, [...uncompacted, ...shrinking], KEPT_REVISIONS);
@@ -71,11 +75,15 @@ export function freeSpace(draft: Draft): void {
     if (remedy === 'defragment' && isMeasuredFully) offerHigherQuota(draft, full);
     // A reclaim disarms the alarm itself.
     if (uncompacted.length === 0 || hasFailed) disarm(draft, full);
-    if (!isMeasuredFully) offerReclaim(draft, full);
+    if (!isMeasuredFully) {
+      offerReclaim(draft, full);
+      makeSpace(draft, full, 'ifStillFull');
+    }
   }
   preventGrowth(draft, uncompacted, history);
   // These findings have their own advice on auto-compaction.
-  if (history.length === 0) limitHistory(draft, full.length === 0 || remedy === 'compact');
+  if (history.length === 0 && !isFutile)
+    limitHistory(draft, full.length === 0 || remedy === 'compact');
 }
 
 /** Only a member that is known to stay full is a reason for more than a defragmentation. */
@@ -202,14 +210,16 @@ function offerReclaim(draft: Draft, serves: Findings): void {
     loses: 'history',
     action: 'openStorage',
   });
-  offerSpace(draft, serves);
 }
 
-function offerSpace(draft: Draft, serves: Findings): void {
+/** Deleting keys or raising the quota comes first if a reclaim is known to be futile, and is a fallback otherwise. */
+function makeSpace(draft: Draft, serves: Findings, when: 'first' | 'ifStillFull'): void {
+  const id = when === 'first' ? 'make-space-first' : 'make-space';
   const text = draft.situation.isLocal
-    ? planMessage('make-space-local')
-    : joinMessages(planMessage('make-space'), ...whereToSet(draft.deployment, 'cluster'));
-  draft.add(serves, 'make-space', text, { isFallback: true, action: 'openStorage' });
+    ? planMessage(`${id}-local`)
+    : joinMessages(planMessage(id), ...whereToSet(draft.deployment, 'cluster'));
+  const parts = when === 'first' ? {} : ({ isFallback: true } as const);
+  draft.add(serves, 'make-space', text, { ...parts, action: 'openStorage' });
 }
 
 /** Returns the learners that may be full, and that etcdutl can defragment. */

@@ -81,6 +81,8 @@ export interface GrowthEvidence {
   } | null;
   /** Set if a snapshot may outlast the free space: its size, the rate that it needs, and the time that is left. */
   download: { size: string; rate: string; minutes: number } | null;
+  /** The current values alone are known to nearly fill the quota. */
+  isReclaimFutile?: boolean;
 }
 
 export interface Alarm {

@@ -104,6 +104,8 @@ const REWRITTEN_KEY: Situation['growth'] = {
   download: null,
 };
 
+const FULL_OF_VALUES: Situation['growth'] = { writer: null, download: null, isReclaimFutile: true };
+
 export function arbitraryCase(seed: number): { situation: Situation; findings: Detection[] } {
   const dice = new Dice(seed);
   const members = Array.from({ length: dice.pick([1, 2, 3, 3, 3, 4, 5, 5]) }, (_, i) =>
@@ -137,7 +139,7 @@ export function arbitraryCase(seed: number): { situation: Situation; findings: D
   const situation: Situation = {
     isLocal,
     isOnDatabase: false,
-    growth: seed % 2 === 0 ? undefined : REWRITTEN_KEY,
+    growth: seed % 3 === 0 ? FULL_OF_VALUES : [undefined, REWRITTEN_KEY][seed % 2],
     hasMemberList: true,
     leader: hasQuorum ? dice.pick(voters.filter(({ isWorking }) => isWorking)).name : null,
     deployment: isLocal ? null : dice.pick([null, ...DEPLOYMENT_IDS]),

@@ -184,6 +184,8 @@ export const EFFECTS: Readonly<Record<string, Effects>> = {
   'plan.compact-all': COMPACT,
   'plan.compact-old': COMPACT,
   'plan.how-to-compact': COMPACT,
+  'plan.make-space-first': { ...ON_CLUSTER, discards: 'large keys' },
+  'plan.make-space-first-local': { ...ON_CLUSTER, discards: 'large keys' },
   'plan.make-space': { ...COMPACT, discards: 'large keys' },
   'plan.make-space-local': { ...COMPACT, discards: 'large keys' },
   'plan.save-backup': BACK_UP,

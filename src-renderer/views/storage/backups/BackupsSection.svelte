@@ -37,9 +37,11 @@ interface Props {
   download?: (start: () => void) => void;
   /** Opens the dialog that restores a backup as a new local cluster. */
   onrestore: () => void;
+  /** The path of the last backup, which every restore proposes; empty if there is none. */
+  lastFile?: string;
 }
 
-const {
+let {
   cluster,
   client,
   snapshot,
@@ -47,6 +49,7 @@ const {
   refusal,
   download = (start) => start(),
   onrestore,
+  lastFile = $bindable(''),
 }: Props = $props();
 const app = useApp();
 const w = useMessages(backupMessages);
@@ -72,7 +75,12 @@ const restores: MenuItem[] = $derived([
     icon: 'server',
     run: () => (opened = 'inPlace'),
   },
-  { id: 'restore-keys', label: w('restoreKeys'), icon: 'key', run: () => app.openBackup(cluster) },
+  {
+    id: 'restore-keys',
+    label: w('restoreKeys'),
+    icon: 'key',
+    run: () => app.openBackup(cluster, lastFile),
+  },
 ]);
 
 const age = (atMs: number): string =>
@@ -80,7 +88,9 @@ const age = (atMs: number): string =>
 
 async function load(): Promise<void> {
   const result = await call.read(() => client.call('backups.status', { clusterId: cluster.id }));
-  if (result.ok) status = result.value;
+  if (!result.ok) return;
+  status = result.value;
+  lastFile = (status.isMissing ? undefined : status.last?.file) ?? status.warning?.file ?? '';
 }
 
 async function backUp(): Promise<void> {
@@ -90,6 +100,11 @@ async function backUp(): Promise<void> {
   const write = { action: 'backups.run', clusterId: input.clusterId } as const;
   const result = await run.write(write, () => client.call('backups.run', input));
   if (result.ok) await load();
+}
+
+function startBackup(): void {
+  opened = null;
+  download(() => void backUp());
 }
 
 function openSchedule(): void {
@@ -145,7 +160,7 @@ $effect(() =>
       busy={run.isRunning}
       busyLabel={w('running')}
       testid="backup-now"
-      onclick={() => download(() => void backUp())}
+      onclick={startBackup}
     >{w('now')}</Button>
     <Button bind:element={anchor} haspopup="menu" expanded={opened === 'menu'} testid="restore-open" onclick={() => (opened = 'menu')}>
       {w('restore')}
@@ -162,10 +177,12 @@ $effect(() =>
     {status}
     bind:folder={() => folder, (text) => (typed.folder = text)}
     bind:keep={() => keep, (text) => (typed.keep = text)}
+    isRunning={run.isRunning}
+    onbackup={startBackup}
     onclose={() => (opened = null)}
   />
 {:else if opened === 'inPlace'}
-  <RestoreInPlaceDialog {client} proposed={status?.last?.file ?? status?.warning?.file ?? ''} onclose={() => (opened = null)} />
+  <RestoreInPlaceDialog {client} proposed={lastFile} onclose={() => (opened = null)} />
 {/if}
 
 <style>

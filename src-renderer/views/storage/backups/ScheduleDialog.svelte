@@ -14,10 +14,20 @@ interface Props {
   status: BackupStatus;
   folder: string;
   keep: string;
+  isRunning: boolean;
+  onbackup: () => void;
   onclose: () => void;
 }
 
-let { cluster, status, folder = $bindable(), keep = $bindable(), onclose }: Props = $props();
+let {
+  cluster,
+  status,
+  folder = $bindable(),
+  keep = $bindable(),
+  isRunning,
+  onbackup,
+  onclose,
+}: Props = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(backupMessages);
@@ -58,6 +68,7 @@ const schedule = $derived(
   {/if}
   {#snippet footer()}
     <Button kbd="Esc" onclick={onclose}>{t('common.close')}</Button>
+    <Button variant="primary" disabled={!isFolderValid} busy={isRunning} busyLabel={w('running')} testid="backup-dialog-now" onclick={onbackup}>{w('now')}</Button>
   {/snippet}
 </Dialog>
 

@@ -59,3 +59,11 @@ it('makes no backup for a user who may not save a snapshot', async () => {
     'Only root can do this.',
   ]);
 });
+
+it('backs up from the dialog, which then closes', async () => {
+  const { fake, view, click } = show(true);
+  await click('backup-open-schedule');
+  await click('backup-dialog-now');
+  expect(fake.lastCall('backups.run').input).toMatchObject({ folder: '/backups' });
+  expect(view.querySelector('[data-testid=schedule-dialog]')).toBeNull();
+});

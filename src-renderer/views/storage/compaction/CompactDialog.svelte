@@ -1,6 +1,7 @@
 <script lang="ts">
 import { untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
+import { readableRevisions } from '#common/storage/reclaim.ts';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -19,7 +20,6 @@ import { whileMounted } from '#lib/while-mounted.ts';
 import { storageMessages } from '../messages.ts';
 import { storageToolMessages } from '../tool-messages.ts';
 import { CompactForm } from './compact-form.svelte.ts';
-import { readableRevisions } from './compact-plan.ts';
 import { parseTime } from './compact-time.ts';
 
 interface Props {

@@ -1,5 +1,4 @@
 import type { RevisionAt } from '#contract/storage/storage.ts';
-import type { StorageView } from '#contract/storage/view.ts';
 import { revisionAt } from './compact-time.ts';
 
 /** How the target of a compaction is chosen. */
@@ -61,12 +60,4 @@ export function planCompaction(
     lostFrom: oldest,
     lostTo: target - 1,
   };
-}
-
-/** Returns the number of readable revisions, or null if the compact revision is unknown. */
-export function readableRevisions({
-  revision,
-  compactRevision,
-}: Pick<StorageView, 'revision' | 'compactRevision'>): number | null {
-  return compactRevision === null ? null : revision - Math.max(1, compactRevision) + 1;
 }

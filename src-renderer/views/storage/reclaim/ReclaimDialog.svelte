@@ -184,7 +184,7 @@ function start(): void {
       {#if plan !== null && isIdle && problem === null}<CommandButton choices={commandsOf(plan)} testid="reclaim-code" />{/if}
     </div>
     {#if task.state === 'done' || canRetry}
-      {#if canRetry}<Button testid="reclaim-again" onclick={() => void run.prepare()}>{w('again')}</Button>{/if}
+      {#if canRetry}<Button testid="reclaim-again" onclick={() => void run.replan()}>{w('again')}</Button>{/if}
       <Button variant="primary" testid="reclaim-close" onclick={onclose}>{t('common.close')}</Button>
     {:else}
       <span data-autofocus><CancelButton running={task.isRunning} {onclose} /></span>

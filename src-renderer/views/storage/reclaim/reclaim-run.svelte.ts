@@ -54,12 +54,17 @@ export class ReclaimRun {
   }
 
   /**
-   * Discards the previous result and consent, and reads a new plan. It does nothing while a reclaim runs. A repair plan
-   * passes the `keepText` of its step, which then always compacts.
+   * Begins a new reclaim, unless one is running. It keeps no history, because the view promises the size of all of it.
+   * A repair plan passes the `keepText` of its step, which then always compacts.
    */
   async prepare(keepText?: string): Promise<void> {
     if (this.task.isRunning) return;
-    this.keepText = keepText ?? this.keepText;
+    this.keepText = keepText ?? '0';
+    await this.replan(keepText !== undefined);
+  }
+
+  /** Discards the previous result and consent, and reads a new plan. */
+  async replan(mustCompact = false): Promise<void> {
     this.task.reset();
     this.plan = null;
     this.events = [];
@@ -71,7 +76,7 @@ export class ReclaimRun {
     );
     if (!result.ok) return;
     this.plan = result.value;
-    this.compacts = keepText !== undefined || !needsOnlyDefragmentation(result.value);
+    this.compacts = mustCompact || !needsOnlyDefragmentation(result.value);
   }
 
   /** Runs the plan. `onEnd` is called after a failure too, because earlier steps may have succeeded. */

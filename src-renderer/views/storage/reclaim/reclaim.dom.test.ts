@@ -49,7 +49,7 @@ async function opened(change: Partial<ReclaimPlan> = {}) {
       step.getAttribute('data-state'),
     );
   };
-  return { ...dialog, fake, onend, text, states };
+  return { ...dialog, fake, run, onend, text, states };
 }
 
 test('shows the history that is lost, repeats it on the button, and deletes exactly that', async () => {
@@ -173,3 +173,12 @@ test.each([
     expect(fake.lastStream('storage.reclaim').input).toMatchObject({ compactTo });
   },
 );
+
+test('a new reclaim forgets how many revisions the last one kept, but a retry does not', async () => {
+  const { run, type } = await opened();
+  await type('reclaim-keep', '1000');
+  await run.replan();
+  expect(run.compactTo).toBeNull();
+  await run.prepare();
+  expect(run.compactTo).toBe(50);
+});

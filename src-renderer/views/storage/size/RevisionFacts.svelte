@@ -1,8 +1,8 @@
 <script lang="ts">
+import { readableRevisions } from '#common/storage/reclaim.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
-import { readableRevisions } from '../compaction/compact-plan.ts';
 import { storageMessages } from '../messages.ts';
 import { storageToolMessages } from '../tool-messages.ts';
 

@@ -1,11 +1,11 @@
 /** Decides when the view scans without a click. */
+import { isCurrent } from '#common/storage/futile-reclaim.ts';
 import type { UsagePlan, UsageScan } from '#contract/storage/usage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { formatBytes } from '#lib/format.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import { largestBytes } from '../quota.ts';
 import type { usageMessages } from './messages.ts';
-import { isCurrent } from './reclaim-estimate.ts';
 
 const MIB = 1024 * 1024;
 

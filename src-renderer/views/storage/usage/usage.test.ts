@@ -1,11 +1,11 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { futileBytes } from '#common/storage/futile-reclaim.ts';
 import type { UsagePlan } from '#contract/storage/usage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { displayBytes, utf8Encode } from '#lib/bytes.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { entry, member, NOSPACE, REPORT, scanOf, view } from '../testing/states.ts';
 import { AUTO_SCAN_TIMEOUT_MS, isScanDue, type LastScan } from './auto-scan.ts';
-import { futileBytes } from './reclaim-estimate.ts';
 import { layoutTiles } from './treemap.ts';
 import { UsageModel } from './usage-model.svelte.ts';
 

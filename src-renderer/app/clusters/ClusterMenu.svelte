@@ -1,4 +1,5 @@
 <script lang="ts">
+import { untrack } from 'svelte';
 import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import type { Anchor } from '#components/overlays/Popover.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
@@ -16,8 +17,14 @@ interface Props {
   onclose: () => void;
 }
 
-const { app, cluster, items, ...menu }: Props = $props();
+const { app, cluster, items, open, ...menu }: Props = $props();
 const label = $derived(app.i18n.t('cluster.menu', { name: clusterLabel(cluster, app.i18n) }));
+/** The summary changes often, and its id does not. */
+const openedId = $derived(open ? cluster.id : null);
+
+$effect(() => {
+  if (openedId !== null) untrack(() => void app.samples.checkForKeys(cluster));
+});
 </script>
 
-<Menu {...menu} {label} items={items ?? clusterMenu(app, cluster)} />
+<Menu {...menu} {open} {label} items={items ?? clusterMenu(app, cluster)} />

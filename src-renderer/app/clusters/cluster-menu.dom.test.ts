@@ -45,7 +45,7 @@ test.each([
 ])('%s has the same menu in all three places', async (_, cluster) => {
   const { app, fake, title, openMenu } = openWindow(cluster, remote('b'));
   const labels = await openMenu('a');
-  expect(labels).toEqual(expect.arrayContaining(['Duplicate…', 'Export…']));
+  expect(labels).toEqual(expect.arrayContaining(['Duplicate…', 'Export keys…']));
   await title.click('cluster-menu');
   expect(labelsIn(title.view)).toEqual(['Other clusters…', ...labels]);
   const items = paletteItems(app, new KeySearch(fake.client), '');
@@ -53,6 +53,37 @@ test.each([
     labels,
   );
   expect(items.map(({ label }) => label)).toContain('Export connections');
+});
+
+test('the menu starts with its commonest entries, and with Start while the cluster is stopped', async () => {
+  const stopped = summary({ id: 'b', name: 'b', health: 'stopped' });
+  const { openMenu } = openWindow(summary({ id: 'a', name: 'a' }), stopped);
+  const labels = await openMenu('a');
+  expect(labels.slice(0, 4)).toEqual([
+    'Connect a client…',
+    'Copy endpoints',
+    'Back up…',
+    'Export keys…',
+  ]);
+  expect(labels.at(-3)).toBe('Stop cluster');
+  expect((await openMenu('b'))[0]).toBe('Start cluster');
+});
+
+test('only a cluster without keys is offered the sample application', async () => {
+  const { fake, openMenu } = openWindow(...['a', 'b'].map((id) => summary({ id, name: id })));
+  fake.answer('keys.list', ({ clusterId }) => ({ rows: clusterId === 'a' ? [{}] : [] }) as never);
+  expect(await openMenu('a')).not.toContain('Start the sample application');
+  expect(await openMenu('b')).toContain('Start the sample application');
+});
+
+test('Back up… opens the backups of its own cluster', async () => {
+  const { app, sidebar, openMenu } = openWindow(remote('a'), summary({ id: 'b', name: 'b' }));
+  await openMenu('b');
+  await sidebar.click('menu-backup');
+  const opened = Promise.withResolvers<void>();
+  app.offer(() => [{ id: 'storage.backups', label: () => '', run: opened.resolve }]);
+  await opened.promise;
+  expect(app.router.route).toMatchObject({ clusterId: 'b', view: 'storage' });
 });
 
 test('the title bar leads to the other clusters', async () => {
@@ -77,7 +108,7 @@ test('the sidebar removes another cluster without leaving the open one, and coun
   expect([call.input, app.cluster?.id]).toEqual([{ clusterId: 'b', deleteData: false }, 'a']);
 });
 
-test('Export… of a local cluster runs the export of its own Keys view', async () => {
+test('Export keys… of a local cluster runs the export of its own Keys view', async () => {
   const { app, sidebar, openMenu } = openWindow(remote('a'), summary({ id: 'b', name: 'b' }));
   const exported: string[] = [];
   const offer = (name: string) =>

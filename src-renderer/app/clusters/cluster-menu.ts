@@ -45,12 +45,13 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
     return { id, label, icon, run: () => app.openDialog(dialog, cluster.id) };
   };
   const isRemote = cluster.kind === 'remote';
-  // Only a remote cluster has a connection to export, besides its keys.
+  const inView = (view: string, action: string) => () =>
+    app.runInView(cluster.id, view, `${view}.${action}`);
   const exportItem: MenuItem = {
     id: 'export',
-    label: m('export'),
+    label: m('exportKeys'),
     icon: 'download',
-    run: () => (isRemote ? app.openDialog('export', cluster.id) : exportKeys(app, cluster)),
+    run: inView('keys', 'export'),
   };
   if (can(cluster, 'snapshot')) {
     const label = i18n.messages(openSnapshotMessages)('close');
@@ -58,40 +59,49 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
     return [exportItem, { id: 'close-snapshot', label, icon: 'close', run }];
   }
   const hasProcesses = can(cluster, 'processes');
+  const isStopped = cluster.health === 'stopped';
   const isChangeable = hasProcesses && !cluster.readOnly;
   const setup = i18n.messages(setupMessages);
   const secure = i18n.messages(securityMessages)(cluster.certificates ? 'unsecure' : 'secure');
   const clientHost = i18n.messages(clientHostMessages)('change');
   const database = i18n.messages(localClusterMessages)('changeDatabase');
   const use: Group = [
-    hasProcesses && powerItem(app, cluster),
+    hasProcesses && isStopped && startItem(app, cluster),
+    can(cluster, 'etcd') && opens('connect', w('connect'), 'terminal', 'connect'),
     {
       id: 'copy-endpoints',
       label: i18n.t('cluster.copyEndpoints'),
       icon: 'copy',
       run: () => void copyEndpoints(app, cluster),
     },
-    can(cluster, 'etcd') && opens('connect', w('connect'), 'terminal', 'connect'),
-    ...app.samples.menuItems(cluster),
+    can(cluster, 'maintenance') &&
+      !isStopped && {
+        id: 'backup',
+        label: m('backUp'),
+        icon: 'database',
+        run: inView('storage', 'backups'),
+      },
+    !isStopped && exportItem,
     can(cluster, 'leasePause') && !cluster.readOnly && leaseExpiryItem(app, cluster),
+    ...app.samples.menuItems(cluster),
   ];
   const protection: Group = [
     ...(can(cluster, 'write') ? protectionItems(app, cluster) : []),
     isChangeable && opens('secure', secure, 'key', 'secure'),
   ];
   const settings: Group = [
-    isChangeable && opens('client-host', clientHost, 'edit', 'clientHost'),
-    isChangeable && opens('cluster-settings', setup('settings'), 'edit', 'clusterSettings'),
+    isChangeable && opens('client-host', clientHost, 'cube', 'clientHost'),
+    isChangeable && opens('cluster-settings', setup('settings'), 'settings', 'clusterSettings'),
     isRemote && {
       id: 'profile',
       label: i18n.messages(connectMessages)('edit'),
-      icon: 'edit',
+      icon: 'settings',
       run: () => app.editConnection(cluster.id),
     },
     opens('look', w('look'), 'edit', 'look'),
-    hasProcesses && can(cluster, 'database') && opens('database', database, 'edit', 'database'),
+    hasProcesses && can(cluster, 'database') && opens('database', database, 'server', 'database'),
   ];
-  const copies: Group = [
+  const manage: Group = [
     hasProcesses && can(cluster, 'raft') && opens('clone', m('duplicate'), 'copy', 'clone'),
     isRemote && {
       id: 'duplicate',
@@ -99,7 +109,8 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
       icon: 'copy',
       run: () => app.router.navigate({ kind: 'connect', clusterId: null, copyOf: cluster.id }),
     },
-    cluster.health !== 'stopped' && exportItem,
+    isRemote && opens('export-connection', m('exportConnection'), 'upload', 'export'),
+    hasProcesses && !isStopped && stopItem(app, cluster),
   ];
   const reset = opens('reset', setup('reset'), 'eraser', 'reset');
   const remove = opens('remove', i18n.t('cluster.remove'), 'trash', 'remove');
@@ -107,11 +118,7 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
     isChangeable && can(cluster, 'raft') && { ...reset, danger: true },
     cluster.kind !== 'test' && { ...remove, danger: true },
   ];
-  return withSeparators([use, protection, settings, copies, irreversible]);
-}
-
-export function exportKeys(app: AppState, { id }: ClusterSummary): void {
-  app.runInView(id, 'keys', 'keys.export');
+  return withSeparators([use, protection, settings, manage, irreversible]);
 }
 
 function withSeparators(groups: readonly Group[]): MenuItem[] {
@@ -136,11 +143,12 @@ function leaseExpiryItem(app: AppState, cluster: ClusterSummary): MenuItem {
   return { id: 'lease-expiry', label, icon: isPaused ? 'play' : 'pause', run };
 }
 
-function powerItem(app: AppState, { id, health, throwAway }: ClusterSummary): MenuItem {
-  if (health === 'stopped') {
-    const run = () => void app.power(id, true);
-    return { id: 'start', label: app.i18n.t('cluster.start'), icon: 'play', run };
-  }
+function startItem(app: AppState, { id }: ClusterSummary): MenuItem {
+  const run = () => void app.power(id, true);
+  return { id: 'start', label: app.i18n.t('cluster.start'), icon: 'play', run };
+}
+
+function stopItem(app: AppState, { id, throwAway }: ClusterSummary): MenuItem {
   const label = throwAway
     ? app.i18n.messages(localClusterMessages)('stop')
     : app.i18n.t('cluster.stop');
@@ -171,7 +179,7 @@ function protectionItems(app: AppState, cluster: ClusterSummary): MenuItem[] {
       source === null
         ? app.i18n.t('cluster.allowWriting')
         : app.i18n.messages(clusterMenuMessages)('allowWritingTo', { name: source.name }),
-    icon: 'edit',
+    icon: 'lock',
     run: () => app.openDialog('allowWriting', source?.id ?? clusterId),
   };
   // A read-only connection rejects all changes, including a change of the confirmation setting.

@@ -32,7 +32,6 @@ function setUp(change: Partial<ClusterSummary> = {}) {
 test('the section and the menu offer what the state of the sample allows', () => {
   const { report, buttons, menu } = setUp();
   expect(buttons()).toBe('first-close sample-start first-fail first-app');
-  expect(menu()).toEqual(['Start the sample application']);
   report({ state: 'running' });
   expect(buttons()).toBe('sample-stop first-close first-keys first-watch first-fail first-app');
   expect(menu()).toEqual(['Stop the sample application and remove its keys']);

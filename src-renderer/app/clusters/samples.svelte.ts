@@ -22,6 +22,8 @@ export class SampleControls implements Samples {
   readonly #task = new Task<'sample.follow'>();
   /** The ids of the clusters whose application is being started or stopped. */
   readonly #busy = new SvelteSet<string>();
+  /** The ids of the clusters that had no keys when their menu was last opened. */
+  readonly #empty = new SvelteSet<string>();
   /** The toast that was last shown for each cluster whose application has reached a limit. */
   readonly #announced = new Map<string, 'space' | 'history'>();
 
@@ -60,11 +62,22 @@ export class SampleControls implements Samples {
     );
   }
 
+  /** Call it when the cluster's menu or the palette opens. A cluster in real use is not offered the application. */
+  async checkForKeys(cluster: ClusterSummary): Promise<void> {
+    const clusterId = cluster.id;
+    if (!isWritable(cluster) || this.statusOf(clusterId) !== null) return;
+    const input = { clusterId, prefix: new Uint8Array(), limit: 1, mayCountLater: true };
+    const result = await new Call().read(() => this.#client.call('keys.list', input));
+    if (result.ok && result.value.rows.length === 0) this.#empty.add(clusterId);
+    else this.#empty.delete(clusterId);
+  }
+
   /** Returns the entries of the cluster's menu, which the palette also offers. */
   menuItems(cluster: ClusterSummary): MenuItem[] {
     const w = this.#words;
     const items: MenuItem[] = [];
-    if (this.canStart(cluster)) {
+    const status = this.statusOf(cluster.id);
+    if (this.canStart(cluster) && (status !== null || this.#empty.has(cluster.id))) {
       const start = async (): Promise<void> => {
         if (await this.start(cluster.id)) this.#host.toasts.done(w('started'));
       };
@@ -75,7 +88,6 @@ export class SampleControls implements Samples {
         run: () => void start(),
       });
     }
-    const status = this.statusOf(cluster.id);
     if (status !== null && isWritable(cluster)) {
       const label = w(status.state === 'stopped' ? 'remove' : 'stop');
       items.push({

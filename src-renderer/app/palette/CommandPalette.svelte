@@ -49,6 +49,7 @@ $effect(() => {
     cursor = 0;
     recents = untrack(() => loadRecents(app.workspace.shared));
     recentKeys = untrack(() => recentKeyItems(app));
+    untrack(() => app.cluster && void app.samples.checkForKeys(app.cluster));
     dialog.showModal();
     input?.focus();
   } else if (!open && dialog.open) {

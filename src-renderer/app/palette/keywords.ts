@@ -58,6 +58,7 @@ const KEYWORDS: Readonly<Record<string, string | undefined>> = {
   'cluster-secure': 'tls ssl certificate security 证书 安全',
   'cluster-clone': 'clone copy cluster 克隆 复制 集群',
   'cluster-duplicate': 'clone copy cluster connection 克隆 复制 集群 连接',
+  'cluster-backup': 'backup 备份',
   'cluster-export': 'download cluster 下载 集群',
   'cluster-guard': 'confirmation protect guard 确认 保护',
   'cluster-read-only': 'read-only readonly 只读',

@@ -20,8 +20,9 @@ function openPalette(language: Language) {
 
 describe.each(['en', 'zh'] as const)('the palette in %s', (language) => {
   it.each([
-    ['backup', 'view-storage'],
-    ['备份', 'view-storage'],
+    ['backup', 'cluster-backup'],
+    ['备份', 'cluster-backup'],
+    ['defragment', 'view-storage'],
     ['restore', 'view-storage'],
     ['undo', 'undo'],
     ['撤销', 'undo'],
@@ -39,8 +40,8 @@ describe.each(['en', 'zh'] as const)('the palette in %s', (language) => {
   });
 
   it.each([
-    ['backup', 'storage.snapshot'],
-    ['备份', 'storage.snapshot'],
+    ['dump', 'storage.snapshot'],
+    ['碎片整理', 'storage.defragment'],
     ['undo', 'keys.operations'],
     ['撤销', 'keys.operations'],
   ])("finds the open view's own action for %s, and shows the keyword", (query, id) => {

@@ -131,9 +131,11 @@ test(
         expect(readFileSync(path, 'utf8')).toContain(TIMEOUTS);
         await page.keyboard.press('Escape');
       },
-      'sample-start': () =>
-        expect.poll(async () => (await shop.local('/')).size).toBeGreaterThan(1),
-      'sample-stop': () => expect.poll(() => keysOf(shop)).toEqual({ [TIMEOUTS]: 'shop' }),
+      backup: async () => {
+        await id('backup-folder').fill(test.info().outputPath('backups'));
+        await id('backup-dialog-now').click();
+        await expect(id('backup-state')).toContainText(/shop[^/]*\.db/, { timeout: 30_000 });
+      },
       'lease-expiry': () => expectShop({ isLeaseExpiryPaused: true }),
       'read-only': () => expectShop({ readOnly: true }),
       'allow-writing': async () => {
@@ -164,6 +166,9 @@ test(
         await confirm('reset-do');
         await expect(async () => expect(await keysOf(shop)).toEqual({})).toPass();
       },
+      'sample-start': () =>
+        expect.poll(async () => (await shop.local('/')).size).toBeGreaterThan(1),
+      'sample-stop': () => expect.poll(() => keysOf(shop)).toEqual({}),
       stop: async () => {
         await confirm('stop-dialog-do');
         await expectShop({ health: 'stopped' });

@@ -99,7 +99,7 @@ test.describe('a remote cluster behind TLS and a password', () => {
 
       await page.getByTestId('sidebar-production').press('Shift+F10');
       await screenshots(page, 'sidebar-menu');
-      await page.getByRole('menuitem', { name: 'Export…' }).click();
+      await page.getByRole('menuitem', { name: 'Export connection…' }).click();
       await expectAccessible(page, 'export-cluster');
       await screenshots(page, 'export-cluster');
       const { path } = await savedBy(page, () => page.getByTestId('export-cluster-do').click());

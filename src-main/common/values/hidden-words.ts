@@ -6,7 +6,7 @@
  */
 import { isPlainValue, mentionsCredential, showsCredential } from './credentials.ts';
 
-const HIDDEN = '•••';
+export const HIDDEN = '•••';
 /** A shorter credential is a part of other texts by chance. */
 export const MIN_COPY_CHARS = 6;
 const MIN_GENERATED_CHARS = 8;

@@ -14,6 +14,7 @@ import { toHexText } from '#lib/text/hex.ts';
 import { checkJson, indentJson } from '#lib/text/json-text.ts';
 import { splitLines } from '#lib/text/line-diff.ts';
 import type { DecoderClient } from './decoder-client.svelte.ts';
+import { hasMaskedPreview, hasMaskedSummary } from './masked-rows.ts';
 
 /** Longer values are cut, because formatting and comparing them would block the UI. */
 export const MAX_SHOWN_BYTES = 512 * 1024;
@@ -43,10 +44,11 @@ export async function decodedLines(
   decoder: DecoderClient,
   item: StoredValue,
   options: LineOptions = {},
+  hasMaskedRow: () => boolean = () => hasMaskedPreview(item),
 ): Promise<DecodedLines> {
   const shown = await unguardedLines(decoder, item, options);
   if (options.reveal || shown.isSensitive) return shown;
-  if (!showsCredential(item, shown)) return shown;
+  if (!showsCredential(item, shown) && !(shown.decoded === null && hasMaskedRow())) return shown;
   return {
     ...shown,
     lines: [],
@@ -119,8 +121,12 @@ export async function decodedDiff(
   after: DiffSide | null,
   options: LineOptions = {},
 ): Promise<DecodedDiff> {
+  // The row of a created or deleted key shows a preview instead of a summary.
+  const hasMaskedRow = before && after ? () => hasMaskedSummary(before, after) : undefined;
   const linesOf = (side: DiffSide | null, through = side) =>
-    side && through && decodedLines(through.decoder, { ...side, key: through.key }, options);
+    side &&
+    through &&
+    decodedLines(through.decoder, { ...side, key: through.key }, options, hasMaskedRow);
   let [a, b] = await Promise.all([linesOf(before), linesOf(after)]);
   // If only one side has a message type, as when a snapshot is compared with its cluster, both sides use it.
   if (a?.decoded?.format === 'protobuf' && b?.decoded === null) b = await linesOf(after, before);

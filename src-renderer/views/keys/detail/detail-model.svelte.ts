@@ -1,4 +1,5 @@
-import { isMaskedInLists, textPreview } from '#common/values/preview.ts';
+import { textPreview } from '#common/values/preview.ts';
+import { hasMaskedPreview } from '#components/values/masked-rows.ts';
 import { Reveal } from '#components/values/reveal.svelte.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
@@ -62,7 +63,7 @@ export class DetailModel {
   readonly #isCredential: boolean = $derived.by(() => {
     const { stored, decoded, isSensitive } = this.decoding;
     if (stored === null || isSensitive) return false;
-    if (decoded === null) return isMaskedInLists(stored.key, stored.value);
+    if (decoded === null) return hasMaskedPreview(stored);
     return (
       decoded.format === 'protobuf' && textPreview(stored.key, decoded.text ?? '').kind === 'masked'
     );

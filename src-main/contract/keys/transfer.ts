@@ -21,7 +21,7 @@ export const MAX_IMPORT_SAMPLE = 8;
  * individually.
  */
 export const MAX_IMPORT_CHOICES = 200;
-/** The number of bytes shown of each value in a preview. */
+/** The number of bytes shown of each value in the readings of an ambiguous file. */
 export const IMPORT_SAMPLE_BYTES = 64;
 
 const exportFormat = z.enum(EXPORT_FORMATS);
@@ -141,14 +141,9 @@ export interface ImportError {
 }
 
 export interface ImportSample {
-  /** Set if `value` is only the start of the value in the file. */
-  isTruncated?: boolean;
   key: Uint8Array;
   what: 'add' | 'change' | 'conflict';
-  /** The start of the current value (null if there is none), and of the value in the file. */
-  present: Uint8Array | null;
-  value: Uint8Array;
-  /** The change from the current value to the one in the file. It is absent for a new key, and if it is deferred. */
+  /** The change from the current value to the one in the file, or the start of a new value. It is absent if it is deferred. */
   summary?: ValueSummary;
 }
 

@@ -8,6 +8,7 @@ import {
   type ImportedFile,
   type ImportQuestion,
   type ImportSample,
+  MAX_IMPORT_CHOICES,
   MAX_IMPORT_CHUNK_BYTES,
 } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
@@ -130,8 +131,7 @@ async function importStaged(
     }
     if (flags.json === true) output.out(jsonLine(planJson(check)));
     else {
-      const others = listsAll ? check.sample.slice(MAX_SHOWN) : [];
-      const sample = [...(await shownSample(target, id, check)), ...others];
+      const sample = await describedSample(target, id, check, listsAll);
       output.out(cutItems(planText({ ...check, sample }, flags), process.stdout));
     }
     reportDenial(check, flags, output);
@@ -228,23 +228,25 @@ function errorsOf({ faults, faultCount }: ImportCheck): string {
   return `${listed}${faultCount > faults.length ? `; ${faultCount - faults.length} more` : ''}`;
 }
 
-/** How many differing keys a dry run summarizes. A terminal shows no others. */
+/** How many differing keys a dry run lists in a terminal. */
 const MAX_SHOWN = 20;
 
-/** Returns the keys that a dry run lists. The start of a long value rarely shows what the file changes, so it gets a summary. */
-async function shownSample(
+/** Returns the keys that a dry run lists, each with its summary. */
+async function describedSample(
   { client, clusterId }: Target,
   id: string,
   { sample }: ImportCheck,
+  listsAll: boolean,
 ): Promise<ImportSample[]> {
-  const shown = sample.slice(0, MAX_SHOWN);
-  const long = shown.filter(({ isTruncated }) => isTruncated);
-  const keys = long.map(({ key }) => key);
-  const summaries = await client.call('keys.importSummaries', { clusterId, id, keys });
-  return shown.map((one) => {
-    const summary = summaries[long.indexOf(one)];
-    return summary ? { ...one, summary } : one;
-  });
+  const shown = listsAll ? sample : sample.slice(0, MAX_SHOWN);
+  const deferred = shown.filter(({ summary }) => summary === undefined);
+  for (let at = 0; at < deferred.length; at += MAX_IMPORT_CHOICES) {
+    const batch = deferred.slice(at, at + MAX_IMPORT_CHOICES);
+    const keys = batch.map(({ key }) => key);
+    const summaries = await client.call('keys.importSummaries', { clusterId, id, keys });
+    for (const [i, one] of batch.entries()) if (summaries[i]) one.summary = summaries[i];
+  }
+  return shown;
 }
 
 function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): string {
@@ -262,9 +264,8 @@ function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): 
     [unreadable, 'not compared, because this user may not read them'],
   ];
   const lines = rows.filter(([count]) => count > 0).map(([count, what]) => `  ${count} ${what}\n`);
-  const keys = check.sample.map(({ key, value, what, isTruncated, summary }) => {
-    const start = formatBytes(value, escaping) + (isTruncated ? '…' : '');
-    const text = summary && isTruncated ? summaryText(summary) : start;
+  const keys = check.sample.map(({ key, what, summary }) => {
+    const text = summary ? summaryText(summary) : '';
     return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, escaping)}: ${text}\n`;
   });
   const total = adds + changes + kept + same + unreadable;

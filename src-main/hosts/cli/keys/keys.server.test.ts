@@ -244,6 +244,29 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
     expect(stdout).toContain('exists  /long: env: "staging" -> "prod"\n');
   });
 
+  it('describes every change in the preview of an import, without its credentials', async () => {
+    const many = (text: string) =>
+      Object.fromEntries(Array.from({ length: 210 }, (_, i) => [`/dry/n${1000 + i}`, text]));
+    await imported(file({ '/dry/log': 'debug', ...many('password: planted-old') }));
+    const changed = file({
+      '/dry/log': 'info',
+      '/dry/zone': 'eu',
+      // The first bytes alone do not show that this is a password.
+      '/dry/url': `postgres://shop:planted-${'new'.repeat(30)}@db/shop`,
+      ...many('password: planted-new'),
+    });
+    const { stdout } = await imported(changed, '--overwrite', '--dry-run');
+    const rows = [
+      'exists  /dry/log: debug -> info',
+      'new  /dry/zone: eu',
+      'new  /dry/url: (masked)',
+    ];
+    for (const row of rows) expect(stdout).toContain(`  ${row}\n`);
+    expect(stdout.match(/: password: \(masked\)$/gm)).toHaveLength(210);
+    const { stdout: json } = await imported(changed, '--overwrite', '--dry-run', '--json');
+    expect(stdout + json).not.toContain('planted');
+  });
+
   it('imports an exported file, and overwrites existing keys only on request', async () => {
     await imported(file({ '/f/a': '1', '/f/b': '2' }));
     const saved = join(dir, 'saved.yaml');

@@ -60,8 +60,8 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
 
   it('truncates values between characters and escapes', async () => {
     const file = join(dir, 'keys.json');
-    writeFileSync(file, JSON.stringify({ long: '键'.repeat(30) }));
-    expect((await keys('import', file, '--dry-run')).stdout).toContain(`: ${'键'.repeat(21)}…\n`);
+    writeFileSync(file, JSON.stringify({ long: '键'.repeat(200) }));
+    expect((await keys('import', file, '--dry-run')).stdout).toContain(`: ${'键'.repeat(120)}\n`);
     ctl('put', '/escape', `${'a'.repeat(58)}\x01\x02\x03`);
     expect((await keys('history', '/escape')).stdout).toContain('a\\x01\\x02…');
   });

@@ -4,11 +4,11 @@ import type { Change } from '#common/changes/summary-search.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
-import { wholeCharacters } from '#common/values/preview.ts';
+import { needsDecoder } from '#common/values/sensitive.ts';
 import { plainSummaryOf } from '#common/values/summary.ts';
-import { isTooLarge } from '#common/values/summary-sizes.ts';
+import { isTooLarge, sizeSummaryOf } from '#common/values/summary-sizes.ts';
+import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
 import {
-  IMPORT_SAMPLE_BYTES,
   type ImportCheck,
   type ImportSample,
   MAX_IMPORT_CHOICES,
@@ -97,8 +97,7 @@ export async function* checkImport(
   let unjoined: Uint8Array | undefined;
   const samples = new Samples(choice.listsAll);
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
-  const deferred = new Map<string, Change>();
-  file.deferred = deferred;
+  file.deferred = samples.deferred;
   const {
     path: _path,
     isNew: _isNew,
@@ -155,16 +154,7 @@ export async function* checkImport(
         if (mark === 'marked') counts.terminating += 1;
         if (mark === 'unknown') counts.maybeTerminating += 1;
       }
-      const sample = samples.add(
-        found,
-        isConflict ? 'conflict' : what === 'add' ? 'add' : 'change',
-      );
-      if (sample === null || found.present === null) continue;
-      const values = { before: found.present.value, after: found.entry.value };
-      // Most rows are never seen, so summaries are deferred. A value that is too large gets only its size.
-      if (isTooLarge(values)) sample.summary = plainSummaryOf(key, values);
-      else
-        deferred.set(nameOf(key), { key, before: Buffer.from(values.before), after: values.after });
+      samples.add(found, isConflict ? 'conflict' : what === 'add' ? 'add' : 'change');
     }
     yield report(false);
   }
@@ -189,15 +179,21 @@ function hasBit(bits: Uint8Array, at: number): boolean {
 
 const COUNTERS = { add: 'adds', change: 'changes', same: 'same', occupied: 'kept' } as const;
 
+/** The size of a summary without its text, and the most text that it has. */
+const EMPTY_SUMMARY_BYTES = 96;
+const MAX_SUMMARY_BYTES = 1024;
+
 /** Collects examples for the preview: conflicts first, then changed keys, then new keys. */
 class Samples {
+  /** The values of the changed examples. Most rows are never seen, so they are summarised on request. */
+  readonly deferred = new Map<string, Change>();
   readonly #kinds: Record<ImportSample['what'], ImportSample[]> = {
     conflict: [],
     change: [],
     add: [],
   };
 
-  /** With `listsAll`, the keys beyond the examples. They get no summary. */
+  /** With `listsAll`, the keys beyond the examples. */
   readonly #others: ImportSample[] = [];
   readonly #limit: SampleLimit;
 
@@ -205,25 +201,22 @@ class Samples {
     this.#limit = new SampleLimit(0, listsAll);
   }
 
-  /** Returns null if there are enough examples. */
-  add({ entry, present }: Found, what: ImportSample['what']): ImportSample | null {
+  add({ entry, present }: Found, what: ImportSample['what']): void {
+    const { key, value: after } = entry;
+    const before = present?.value ?? null;
+    const values = { before, after };
     const list = this.#kinds[what];
-    const isExample = list.length < MAX_IMPORT_CHOICES;
-    const bytes = entry.key.length + 2 * IMPORT_SAMPLE_BYTES;
-    if (!isExample && !this.#limit.admits(this.#others.length, bytes)) return null;
-    // Copy the bytes, because a slice would keep the whole response in memory.
-    const short = (value: Buffer) => Buffer.from(wholeCharacters(value, IMPORT_SAMPLE_BYTES));
-    const { key, value } = entry;
-    const cut = value.length > IMPORT_SAMPLE_BYTES ? { isTruncated: true } : {};
-    const sample = {
-      key,
-      what,
-      present: present && short(present.value),
-      value: short(value),
-      ...cut,
-    };
-    (isExample ? list : this.#others).push(sample);
-    return isExample ? sample : null;
+    if (list.length >= MAX_IMPORT_CHOICES) {
+      const bytes = key.length + Math.min(MAX_SUMMARY_BYTES, after.length + (before?.length ?? 0));
+      if (this.#limit.admits(this.#others.length, bytes + EMPTY_SUMMARY_BYTES))
+        this.#others.push({ key, what, summary: summaryWithoutDecoder(key, values) });
+    } else if (before === null || isTooLarge(values))
+      list.push({ key, what, summary: summaryWithoutDecoder(key, values) });
+    else {
+      list.push({ key, what });
+      // Copy the bytes, because a slice would keep the whole response in memory.
+      this.deferred.set(nameOf(key), { key, before: Buffer.from(before), after });
+    }
   }
 
   get all(): ImportSample[] {
@@ -234,6 +227,14 @@ class Samples {
     const { conflict, change, add } = this.#kinds;
     return [...[...conflict, ...change].slice(0, MAX_IMPORT_CHOICES), ...add];
   }
+}
+
+/** Only a decoder can mask the fields of a Kubernetes Secret, so a changed object gets only its sizes. */
+function summaryWithoutDecoder(key: Uint8Array, values: ChangedValues): ValueSummary {
+  const { before, after } = values;
+  const isObject =
+    before !== null && [before, after].some((value) => value && needsDecoder([], { key, value }));
+  return isObject && !isTooLarge(values) ? sizeSummaryOf(values) : plainSummaryOf(key, values);
 }
 
 /**

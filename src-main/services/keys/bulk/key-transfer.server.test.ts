@@ -120,11 +120,7 @@ describe('key export and import', () => {
       entries.map(([key, value]) => JSON.stringify({ key, value })).join('\n'),
     );
     const { sample } = await check(id, true);
-    expect(sample.map(({ summary }) => summary?.sizesBytes)).toEqual([
-      undefined,
-      [4, 70_000],
-      undefined,
-    ]);
+    expect(sample.map(({ summary }) => summary?.sizesBytes)).toEqual([undefined, [4, 70_000], [0]]);
     await etcd.deleteRange(ALL);
     const kept = await bulk.imports.readDeferred(
       id,
@@ -170,7 +166,9 @@ describe('key export and import', () => {
       expect(checked).toMatchObject({ conflicts: 1, changes: overwrite ? 2 : 0 });
       const [first] = checked.sample;
       expect(first).toMatchObject({ what: 'conflict' });
-      expect([first?.key, first?.present, first?.value].map(String)).toEqual(['c/both', '2', '3']);
+      expect(String(first?.key)).toBe('c/both');
+      const [values] = await bulk.imports.readDeferred(id, [Buffer.from('c/both')]);
+      expect([values?.before, values?.after].map(String)).toEqual(['2', '3']);
     }
   });
 

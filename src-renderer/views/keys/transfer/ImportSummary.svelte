@@ -1,13 +1,12 @@
 <script lang="ts">
 import { localize } from '#api/client.ts';
-import { plainPreview } from '#common/values/preview.ts';
+import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
 import Notice from '#components/Notice.svelte';
 import JoinNotice from '#components/operations/JoinNotice.svelte';
 import KeepOrOverwrite from '#components/operations/KeepOrOverwrite.svelte';
-import PreviewText from '#components/values/PreviewText.svelte';
 import ValueGate from '#components/values/ValueGate.svelte';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { displayBytes, displayShort, typedBytes } from '#lib/bytes.ts';
@@ -28,8 +27,8 @@ const MAX_NAMED_KEYS = 5;
 
 const isEmpty = $derived(check.total === 0 && check.faultCount === 0);
 const isDone = $derived(check.faultCount === 0 && check.same === check.total);
-const present = $derived(check.sample.filter((one) => one.present !== null));
-const adds = $derived(check.sample.filter((one) => one.present === null));
+const present = $derived(check.sample.filter((one) => one.what !== 'add'));
+const adds = $derived(check.sample.filter((one) => one.what === 'add'));
 const names = $derived([...present, ...adds].map(({ key }) => displayBytes(key)));
 const unlistedCount = $derived(check.changes + check.kept - present.length);
 </script>
@@ -103,7 +102,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
         <li class="sm new" data-testid="import-new">
           <span class="faint">{w('add')}</span>
           {@render name(present.length + index)}
-          <span class="mono ell dim"><PreviewText preview={plainPreview(one.key, one.value)} /></span>
+          {#if one.summary}<ChangeSummary summary={one.summary} isChanged={false} />{/if}
         </li>
       {/each}
       {#if check.adds > adds.length}

@@ -232,7 +232,7 @@ test('finds a name that may be a registry, shows its queue, and warns before a r
   );
   const list = { locks: [], checked: 2, leases: 2, isPartial: false };
   fake.lastStream('leases.locks').push({ ...list, possible, possibleCount: 2 });
-  expect(await textOf('locks-possible')).toContain('Possibly locks (2)');
+  expect(await textOf('locks-possible')).toContain('Possibly locks 2');
   await page.click('possible-lock');
   expect(await textOf('lock-detail')).toMatch(
     /sms\.rpc.*Queue.*may be a service registry.*Release…/,

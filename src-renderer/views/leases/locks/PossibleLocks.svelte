@@ -2,6 +2,7 @@
 <script lang="ts">
 import KeyName from '#components/KeyName.svelte';
 import { useMessages } from '#lib/context.ts';
+import { formatInteger } from '#lib/format.ts';
 import type { LocksModel } from './locks-model.svelte.ts';
 import { locksMessages } from './messages.ts';
 
@@ -18,7 +19,7 @@ let isOpen = $derived(isFound);
 
 {#if total > 0}
   <details class="sm" bind:open={isOpen} data-testid="locks-possible">
-    <summary class="med">{w('possible', { n: total })}</summary>
+    <summary class="med">{w('possible')} <span class="faint">{formatInteger(total)}</span></summary>
     {#if isOpen}
       <p class="xs faint">{w('possibleWhy')}</p>
       <ul>

@@ -24,7 +24,7 @@ const en = {
   untilRevoked: 'until the server revokes it',
   overdueHint: 'If the lease stays overdue, check Storage for alarms.',
   method: 'Recognised by their keys: a name, a slash and the ID of the key’s own lease.',
-  possible: 'Possibly locks ({n})',
+  possible: 'Possibly locks',
   possibleWhy: 'Service registries name their keys in the same way.',
   possibleWaiting: '{n} in the queue',
   possibleWarning:
@@ -116,7 +116,7 @@ const zh: Translation<typeof en> = {
   untilRevoked: '在服务器撤销它之前',
   overdueHint: '如果租约一直逾期，请在“存储”中检查告警。',
   method: '根据键名识别：名称、斜杠，再加上该键所绑定租约的 ID。',
-  possible: '可能是锁（{n}）',
+  possible: '可能是锁',
   possibleWhy: '服务注册的键也采用同样的命名方式。',
   possibleWaiting: '队列中有 {n} 个',
   possibleWarning: '这可能是服务注册而不是锁。若是如此，释放会注销一个正在运行的实例。',

@@ -221,7 +221,7 @@ test.each([
 });
 
 describe('environment variables', () => {
-  test('set options unless a flag overrides them, and are ignored if empty', () => {
+  test('set options, and are ignored if empty', () => {
     const env = {
       ETCD_NAME: 'b',
       ETCD_INITIAL_CLUSTER: 'b=http://127.0.0.1:2380,c=http://127.0.0.1:2390',
@@ -231,14 +231,20 @@ describe('environment variables', () => {
       ETCD_ELECTION_TIMEOUT: '',
       ETCD_DISCOVERY: '',
     };
-    expect(parseWith(env, '--heartbeat-interval=20')).toMatchObject({
+    expect(parseWith(env)).toMatchObject({
       name: 'b',
       initialCluster: [{ name: 'b' }, { name: 'c' }],
       strictCapability: true,
       maxLearners: 3,
-      heartbeatIntervalMs: 20,
+      heartbeatIntervalMs: 50,
       electionTimeoutMs: 1000,
     });
+  });
+
+  test.each(['a', ''])('conflict with their flag if they are %j', (ETCD_NAME) => {
+    expect(() => parseWith({ ETCD_NAME }, '--name=a')).toThrow(
+      '--name conflicts with the environment variable ETCD_NAME',
+    );
   });
 
   test('exist for every flag', () => {

@@ -89,8 +89,8 @@ export interface NodeConfig {
   maxRequestBytes: number;
   /** The maximum number of concurrent calls per connection. */
   maxConcurrentStreams: number;
-  /** Undefined if the keepalive policy is not enforced. */
-  minPingIntervalMs: number | undefined;
+  /** Clients that ping more often are disconnected. */
+  minPingIntervalMs: number;
   /** When a silent client is pinged, and how long it has to respond. Undefined if clients are not pinged. */
   keepalive: { idleMs: number; responseMs: number } | undefined;
   /** Skips every sync to disk. */

@@ -83,6 +83,8 @@ ansible: {managed: [true, {by: me}]}
   'UTF-16': { yaml: 'name: >-\r\n  näme\r\n', encoding: 'utf16le' },
   'a wrong type in the file': { yaml: 'pre-vote: maybe\n', isRejected: true },
   'a tab in the file': { yaml: 'socket-options:\n\treuse-port: true\n', isRejected: true },
+  'a flag together with its variable': { flags: FLAGS, env: 'ETCD_NAME=a', isRejected: true },
+  'a flag together with its empty variable': { flags: FLAGS, env: 'ETCD_NAME=', isRejected: true },
   'an unknown flag': { flags: `${FLAGS} --no-such-flag`, isRejected: true },
   'https without a certificate': {
     flags: `${FLAGS} --listen-metrics-urls https://METRICS`,

@@ -104,6 +104,15 @@ test.each([
   await expect(load(path)).rejects.toThrow(message.replace('FILE', path));
 });
 
+test.each([
+  ['client-cert-auth: true', 'client-cert-auth, indented under client-'],
+  ['client-crl-file: a', 'crl-file, indented under client-'],
+  ['peer-client-cert-auth: true', 'client-cert-auth, indented under peer-'],
+  ['peer-cert-allowed-cn: a', 'allowed-cn, indented under peer-'],
+])('rejects %j at the top level, and names its place', async (text, place) => {
+  await expect(load(file(text))).rejects.toMatchObject({ hint: expect.stringContaining(place) });
+});
+
 test('rejects a missing file', async () => {
   await expect(load('/nowhere')).rejects.toThrow('--config-file /nowhere: ENOENT');
 });

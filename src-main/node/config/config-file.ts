@@ -15,6 +15,10 @@ import {
 
 const CLIENT_FLAGS = /^(client-.*|cert-file|key-file|trusted-ca-file|auto-tls)$/;
 
+/** The flags whose keys etcd reads only inside `client-transport-security` and `peer-transport-security`. */
+const GROUPED_FLAGS =
+  /^((experimental-)?peer-.*|client-.*|cert-file|key-file|trusted-ca-file|auto-tls)$/;
+
 /** The placeholders of the flags that take a number. */
 const NUMBERS = ['<n>', '<ms>', '<s>', '<years>'];
 
@@ -59,8 +63,23 @@ function settingsOf(entries: YamlEntries, path: string, group: string | undefine
     const name = GROUPS.get(group ?? '')?.(key) ?? key;
     const isKnown = flagNamed(name) !== undefined || etcdFlag(name) !== undefined;
     const text = isKnown ? textOf(name, entry, where) : '';
+    if (group === undefined && text !== '' && GROUPED_FLAGS.test(flagNamed(name) ?? '')) {
+      throw misplaced(name, where);
+    }
     return isKnown && text === '' ? [] : [{ name, text, where }];
   });
+}
+
+/** etcd ignores such a key. Ignoring it here too could start a node without the TLS checks that its file asks for. */
+function misplaced(name: string, where: string): ConfigError {
+  const side = name.includes('peer-') ? 'peer' : 'client';
+  const key = name
+    .replace(/^(experimental-)?peer-/, '')
+    .replace(/^(client-)?cert-(?=allowed-)|^client-(?=crl-)/, '');
+  return new ConfigError(
+    `${where} is not valid at the top level`,
+    `Write it as ${key}, indented under ${side}-transport-security.`,
+  );
 }
 
 /** Returns the value as it is written after a flag. */

@@ -151,10 +151,11 @@ export const FLAGS = {
     '100000',
     'maximum concurrent calls per connection; the client queues further calls',
   ),
-  'grpc-keepalive-min-time': optional(
+  'grpc-keepalive-min-time': flag(
     '<duration>',
-    unlessEmpty(keepaliveMinTime),
-    "disconnect clients that ping more often (default: only log those that exceed etcd's 5s)",
+    keepaliveMinTime,
+    '5s',
+    'disconnect clients that ping more often',
   ),
   'grpc-keepalive-interval': flag(
     '<duration>',

@@ -10,7 +10,7 @@ export function helpText(): string {
     'Usage: raftdeck node [flags]',
     '',
     "Run an etcd-compatible node in the foreground. Accepts etcd's flags and environment variables:",
-    'ETCD_INITIAL_CLUSTER sets --initial-cluster. A flag overrides its variable.',
+    'ETCD_INITIAL_CLUSTER sets --initial-cluster. A flag and its variable cannot both be set.',
     'Durations are written as 500ms, 30s, 1h30m.',
     '--config-file <file> reads an etcd YAML configuration file and ignores all flags and variables.',
     'Most other etcd flags are accepted and ignored; the log explains why.',

@@ -47,7 +47,7 @@ export function configFileOf(args: string[], env: NodeJS.ProcessEnv): string | u
   return flags.get(CONFIG_FILE)?.text || env[variableOf(CONFIG_FILE)] || undefined;
 }
 
-/** As in etcd, a flag overrides its variable, which overrides the default. Throws ConfigError. */
+/** Returns the settings of the file, the variables and the flags. Throws ConfigError. */
 export function readSettings(
   args: string[],
   env: NodeJS.ProcessEnv,
@@ -56,6 +56,7 @@ export function readSettings(
   const given = new GivenSettings();
   const flags = readFlags(args);
   if (flags === 'help' || flags === 'version') return { wants: flags };
+  checkUnshadowed(flags, env);
   for (const setting of inFile) given.add(setting, 'setting');
   readVariables(env, given);
   for (const [name, value] of flags) given.add({ name, ...value });
@@ -129,6 +130,18 @@ function stray(arg: string, before: string | undefined): ConfigError {
       ? `Write --${name}=${arg}.`
       : 'A node accepts only flags. See raftdeck node --help.',
   );
+}
+
+/** As in etcd, a flag conflicts with its variable, even if that is empty. */
+function checkUnshadowed(flags: Map<string, Given>, env: NodeJS.ProcessEnv): void {
+  for (const name of flags.keys()) {
+    const variable = variableOf(name);
+    if (env[variable] === undefined || isNoSetting(variable)) continue;
+    throw new ConfigError(
+      `--${name} conflicts with the environment variable ${variable}`,
+      'Remove the flag, or unset the variable.',
+    );
+  }
 }
 
 /** As in etcd, an empty variable counts as unset. */

@@ -30,7 +30,7 @@ export interface RpcServerOptions {
   maxStreamsPerConnection?: number;
   /** The maximum total size of incomplete requests across all clients. */
   maxHalfRequestBytes?: number;
-  /** Disconnects clients that ping more often. If undefined, violations of etcd's default policy are only logged. */
+  /** Disconnects clients that ping more often. Without it, only a flood of pings closes a connection. */
   minPingIntervalMs?: number | undefined;
   /** When a silent client is pinged, and how long it has to respond. Without it no client is pinged. */
   keepalive?: { idleMs: number; responseMs: number } | undefined;

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { silentLogger } from '#base/logger.ts';
 import { bidi, unary } from '../service.ts';
 import { Chat, Say, serve, signalled, stopAll } from '../testing/harness.ts';
@@ -82,15 +82,6 @@ describe('an HTTP/2 connection', () => {
     const { payload } = await client.ofType(FrameType.GOAWAY);
     expect(payload.readUInt32BE(4)).toBe(ErrorCode.ENHANCE_YOUR_CALM);
     expect(payload.subarray(8).toString()).toBe('too_many_pings');
-  });
-
-  it('warns once about frequent PINGs and keeps serving if no minimum interval is set', async () => {
-    const warn = vi.fn();
-    const client = await echo({ logger: { ...silentLogger, warn } });
-    for (let i = 0; i < 10; i++) client.send(FrameType.PING, 0, 0, Buffer.alloc(8));
-    client.request(1, 'hello');
-    expect((await client.response(1)).body).toEqual(grpcMessage('hello'));
-    expect(warn).toHaveBeenCalledOnce();
   });
 
   it("acknowledges grpc-go's bandwidth probe", async () => {

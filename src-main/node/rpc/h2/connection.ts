@@ -81,7 +81,7 @@ export class H2Connection {
   /** The timeout for the client preface. */
   #timer: NodeJS.Timeout;
   readonly #probe = new BandwidthProbe(() => this.#ping(Flag.ACK, BANDWIDTH_PROBE));
-  readonly #pingPolicy: PingPolicy;
+  readonly #pingPolicy: PingPolicy | undefined;
 
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
@@ -91,13 +91,15 @@ export class H2Connection {
     this.commonName = options.commonName;
     this.#peer = `${socket.remoteAddress ?? 'unknown'}:${socket.remotePort ?? 0}`;
     this.#decoder = new HpackDecoder(limits.HEADER_TABLE_BYTES, limits.MAX_HEADER_LIST_BYTES);
-    this.#pingPolicy = new PingPolicy(options.minPingIntervalMs);
+    const { minPingIntervalMs } = options;
+    this.#pingPolicy =
+      minPingIntervalMs === undefined ? undefined : new PingPolicy(minPingIntervalMs);
     this.#sender = new Sender(socket, {
       needsFlush: () => this.#needsFlush(),
       onDataSent: (bytes) => {
         this.#guards.payloadMoved();
         this.#probe.onDataSent(bytes);
-        this.#pingPolicy.onResponse();
+        this.#pingPolicy?.onResponse();
       },
       onResponseSent: (stream) => this.#onResponseSent(stream),
     });
@@ -451,20 +453,14 @@ export class H2Connection {
     if (flags & Flag.ACK) return;
     const payload = bytes.subarray(start, end);
     if (!this.#probe.take(payload)) this.#ping(Flag.ACK, payload);
-    if (!this.#pingPolicy.onPing(performance.now(), this.#streams.size > 0)) return;
-    const isEnforced = this.#options.minPingIntervalMs !== undefined;
-    this.#options.logger.warn(
-      isEnforced
-        ? 'disconnected a client that sends too many keepalive pings'
-        : 'etcd would have disconnected this client, because it sends too many keepalive pings',
-      {
-        peer: this.#peer,
-        openCalls: this.#streams.size,
-        minIntervalMs: this.#pingPolicy.minIntervalMs,
-      },
-    );
+    if (!this.#pingPolicy?.onPing(performance.now(), this.#streams.size > 0)) return;
+    this.#options.logger.warn('disconnected a client that sends too many keepalive pings', {
+      peer: this.#peer,
+      openCalls: this.#streams.size,
+      minIntervalMs: this.#pingPolicy.minIntervalMs,
+    });
     // gRPC clients recognise this text, and double their keepalive interval.
-    if (isEnforced) this.#fail(ErrorCode.ENHANCE_YOUR_CALM, 'too_many_pings');
+    this.#fail(ErrorCode.ENHANCE_YOUR_CALM, 'too_many_pings');
   }
 
   #onWindowUpdate(id: number, increment: number): void {
@@ -497,7 +493,7 @@ export class H2Connection {
   }
 
   #onResponseSent(stream: H2Stream): void {
-    this.#pingPolicy.onResponse();
+    this.#pingPolicy?.onResponse();
     this.#streams.remove(stream);
     // Asks a client that is still sending to stop, without failing the response (RFC 9113, 8.1).
     if (!stream.remoteClosed) this.#sender.output.resetStream(stream.id, ErrorCode.NO_ERROR);

@@ -1,5 +1,3 @@
-/** etcd's default for --grpc-keepalive-min-time. */
-const DEFAULT_MIN_INTERVAL_MS = 5_000;
 /** The minimum interval on a connection without open calls. */
 const IDLE_MIN_INTERVAL_MS = 2 * 60 * 60_000;
 const MAX_STRIKES = 2;
@@ -10,9 +8,8 @@ export class PingPolicy {
   #lastPingMs = Number.NEGATIVE_INFINITY;
   #strikes = 0;
   #hasResponded = false;
-  #isViolated = false;
 
-  constructor(minIntervalMs: number = DEFAULT_MIN_INTERVAL_MS) {
+  constructor(minIntervalMs: number) {
     this.minIntervalMs = minIntervalMs;
   }
 
@@ -21,15 +18,13 @@ export class PingPolicy {
     this.#hasResponded = true;
   }
 
-  /** Returns true for the PING at which etcd closes the connection, so at most once. */
+  /** Returns true if the connection must be closed. */
   onPing(nowMs: number, hasOpenCalls: boolean): boolean {
-    if (this.#isViolated) return false;
     const minIntervalMs = hasOpenCalls ? this.minIntervalMs : IDLE_MIN_INTERVAL_MS;
     if (this.#hasResponded) this.#strikes = 0;
     else if (nowMs - this.#lastPingMs < minIntervalMs) this.#strikes++;
     this.#hasResponded = false;
     this.#lastPingMs = nowMs;
-    this.#isViolated = this.#strikes > MAX_STRIKES;
-    return this.#isViolated;
+    return this.#strikes > MAX_STRIKES;
   }
 }

@@ -3,17 +3,17 @@ import { BANDWIDTH_PROBE, BandwidthProbe } from './bandwidth-probe.ts';
 import { PingPolicy } from './ping-policy.ts';
 
 it.each([
-  { intervalMs: 60_000, hasCalls: false, responds: false, violations: [4] },
-  { intervalMs: 4_999, hasCalls: true, responds: false, violations: [4] },
-  { intervalMs: 5_000, hasCalls: true, responds: false, violations: [] },
-  { intervalMs: 1, hasCalls: false, responds: true, violations: [] },
-])("applies etcd's keepalive policy to %o", ({ intervalMs, hasCalls, responds, violations }) => {
-  const policy = new PingPolicy();
-  const reported = [1, 2, 3, 4, 5, 6, 7, 8].filter((ping) => {
+  { intervalMs: 60_000, hasCalls: false, responds: false, closesAt: 4 },
+  { intervalMs: 4_999, hasCalls: true, responds: false, closesAt: 4 },
+  { intervalMs: 5_000, hasCalls: true, responds: false, closesAt: undefined },
+  { intervalMs: 1, hasCalls: false, responds: true, closesAt: undefined },
+])("applies etcd's keepalive policy to %o", ({ intervalMs, hasCalls, responds, closesAt }) => {
+  const policy = new PingPolicy(5_000);
+  const closing = [1, 2, 3, 4, 5, 6, 7, 8].find((ping) => {
     if (responds) policy.onResponse();
     return policy.onPing(ping * intervalMs, hasCalls);
   });
-  expect(reported).toEqual(violations);
+  expect(closing).toBe(closesAt);
 });
 
 it('holds a bandwidth probe only while responses are small', () => {

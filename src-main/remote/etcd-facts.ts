@@ -270,6 +270,9 @@ export function holdsFor(fact: EtcdFact, possible: readonly VersionRange[]): boo
   return ranges.some((range) => possible.some((other) => overlap(range, other)));
 }
 
+/** The only fact that also holds for Raftdeck's node, which otherwise has none of etcd's quirks. */
+export const FACT_OF_OWN_NODE: EtcdFact = 'keysOnlyWithoutLease';
+
 export function appliesTo(fact: EtcdFact, version: string): boolean {
   return holdsFor(fact, [[version, version]]);
 }

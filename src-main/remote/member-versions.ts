@@ -3,7 +3,13 @@ import type { Clock } from '#base/clock.ts';
 import { ETCD_RELEASE } from '#base/etcd-release.ts';
 import type { StatusResponse } from '#proto/etcd/rpc.ts';
 import { RemoteError } from './errors.ts';
-import { ETCD_FACTS, type EtcdFact, holdsFor, type VersionRange } from './etcd-facts.ts';
+import {
+  ETCD_FACTS,
+  type EtcdFact,
+  FACT_OF_OWN_NODE,
+  holdsFor,
+  type VersionRange,
+} from './etcd-facts.ts';
 import { FAIL_OVER_MS } from './retry-policy.ts';
 
 /** How long a version is cached. A server may be upgraded at any time. */
@@ -13,7 +19,7 @@ const USABLE_MS = 30_000;
 const ANY: readonly VersionRange[] = [['0.0.0', null]];
 
 /** null if the endpoint is unreachable. */
-type Possible = readonly VersionRange[] | null;
+type Possible = readonly VersionRange[] | 'ownNode' | null;
 
 interface Known {
   atMs: number;
@@ -46,7 +52,10 @@ export class MemberVersions {
   async mayBe(fact: EtcdFact, urls: readonly string[]): Promise<boolean> {
     const all = await Promise.all(urls.map((url) => this.#at(url)));
     const reported = all.filter((possible) => possible !== null);
-    return holdsFor(fact, reported.length === 0 ? ANY : reported.flat());
+    if (reported.length === 0) return holdsFor(fact, ANY);
+    return reported.some((possible) =>
+      possible === 'ownNode' ? fact === FACT_OF_OWN_NODE : holdsFor(fact, possible),
+    );
   }
 
   #at(url: string): Promise<Possible> {
@@ -63,7 +72,7 @@ export class MemberVersions {
     return known.possible;
   }
 
-  /** Returns true for a Raftdeck server, which has none of etcd's quirks. */
+  /** Returns true for a Raftdeck node or snapshot server. */
   async #isOwn(url: string, version: string): Promise<boolean> {
     if (version !== ETCD_RELEASE || this.#provenEtcd.has(url)) return false;
     try {
@@ -82,12 +91,14 @@ export class MemberVersions {
     const likely = this.#reported.get(url) ?? ETCD_RELEASE;
     const early = this.#isOwn(url, likely);
     try {
-      const { version } = await this.#source.status(url, limits);
+      const { version, storageVersion } = await this.#source.status(url, limits);
       this.#reported.set(url, version);
       if (this.#source.isKine) return [];
       if (version === '') return ANY;
       const isOwn = await (version === likely ? early : this.#isOwn(url, version));
-      return isOwn ? [] : [[version, version]];
+      if (!isOwn) return [[version, version]];
+      // The snapshot server reports no storage version, and has no quirks.
+      return storageVersion === '' ? [] : 'ownNode';
     } catch (error) {
       if (!(error instanceof RemoteError)) return null;
       if (error.code === 'PermissionDenied') return ETCD_FACTS.statusForRootOnly.versions;

@@ -97,28 +97,32 @@ compatSuite(
     });
 
     compat(
-      'returns the lease in a keys-only range, as a documented difference from etcd',
-      async ({ clients, engine }) => {
+      'omits the lease in a keys-only range, unless it is sorted by value',
+      async ({ clients }) => {
         await clients.grant(5n, 600);
         const key = bytes('leased');
-        await clients.put({ key, lease: 5n });
-        const lease = async (sortTarget: RangeRequest_SortTarget) =>
-          (await clients.range({ key, keysOnly: true, sortTarget })).kvs[0]?.lease;
-        expect(await lease(RangeRequest_SortTarget.KEY)).toBe(engine === 'etcd' ? 0n : 5n);
-        return lease(RangeRequest_SortTarget.VALUE);
+        const { header } = await clients.put({ key, lease: 5n });
+        await clients.set('later', '');
+        const { KEY, MOD, VALUE } = RangeRequest_SortTarget;
+        const rangeEnd = bytes('leasee');
+        for (const scope of [{}, { rangeEnd }, { rangeEnd, revision: header?.revision ?? 0 }]) {
+          const lease = async (sortTarget: RangeRequest_SortTarget) =>
+            (await clients.range({ key, ...scope, keysOnly: true, sortTarget })).kvs[0]?.lease;
+          expect([await lease(KEY), await lease(MOD), await lease(VALUE)]).toEqual([0n, 0n, 5n]);
+        }
       },
     );
 
     compat(
-      'the app enables its workaround for keys-only ranges without leases only on etcd',
-      async ({ clientUrl, engine }) => {
+      'the app enables its workaround for keys-only ranges without leases',
+      async ({ clientUrl }) => {
         const connection = new EtcdConnection([clientUrl]);
         onTestFinished(() => connection.dispose());
         // A version that cannot be read in time counts as any version.
-        const timeout = 30_000;
         await expect
-          .poll(() => connection.mayBe('keysOnlyWithoutLease'), { timeout })
-          .toBe(engine === 'etcd');
+          .poll(() => connection.mayBe('keysOnlyLoadsValues'), { timeout: 30_000 })
+          .toBe(false);
+        expect(await connection.mayBe('keysOnlyWithoutLease')).toBe(true);
       },
     );
   },

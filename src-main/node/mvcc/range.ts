@@ -12,6 +12,7 @@ import {
   currentCreate,
   currentMod,
   keyNumbersOf,
+  withoutLease,
 } from '../storage/schema/current.ts';
 import { putValueAt } from '../storage/schema/revisions.ts';
 import type { RangeBounds, RevisionReader } from '../storage/types.ts';
@@ -126,11 +127,17 @@ export function* rangeSteps(kv: KeySource, request: RangeRequest): Steps<RangeRe
   if (!byKey) yield* sortBy(kvs, request);
   const more = kvs.length > limit;
   if (more) kvs.length = limit;
-  if (request.keysOnly) for (const found of kvs) found.value = NO_VALUE;
+  if (request.keysOnly) for (const found of kvs) keepKeyOnly(found, request);
   return { header: undefined, kvs, more, count };
 }
 
 const NO_VALUE: Buffer = Buffer.alloc(0);
+
+/** etcd serves `keys_only` from an index without leases, unless it has to load the values to sort by them. */
+function keepKeyOnly(found: KeyValue, { sortTarget }: RangeRequest): void {
+  found.value = NO_VALUE;
+  if (sortTarget !== Target.VALUE) found.lease = 0n;
+}
 
 /**
  * Like `rangeKeys`, but streams the keys to `sink`. Returns undefined without reading unless the request lists current
@@ -152,7 +159,7 @@ export function walkKeys(kv: KvState, request: RangeRequest, sink: PairSink): Wa
       kv.meter.spend(key.length);
       if (!passes(row, accepts)) continue;
       if (++found > limit) return { more: true, count: kv.counts.count(range) };
-      if (request.keysOnly) sink.add(key, row, NO_VALUE, 0);
+      if (request.keysOnly) sink.add(key, withoutLease(row), NO_VALUE, 0);
       else kv.meter.spend(addPair(revisions, sink, key, row), 0);
     }
     return { more: false, count };
@@ -232,7 +239,7 @@ export function* walkSteps(
     let bytes = key.length;
     if (passes(row, accepts)) {
       if (++found > limit) return { more: true, count: yield* countAt(kv, range, kv.head) };
-      if (request.keysOnly) sink.add(key, row, NO_VALUE, 0);
+      if (request.keysOnly) sink.add(key, withoutLease(row), NO_VALUE, 0);
       else bytes = addPair(revisions, sink, key, row);
     }
     yield bytes;
@@ -326,7 +333,7 @@ function readOne(kv: KeySource, request: RangeRequest): RangeResponse {
     keysOnly || countOnly,
   );
   if (found === undefined) return { header: undefined, kvs: [], more: false, count: 0 };
-  if (keysOnly) found.value = NO_VALUE;
+  if (keysOnly) keepKeyOnly(found, request);
   const isListed = !countOnly && filterOf(request)?.(found) !== false;
   return { header: undefined, kvs: isListed ? [found] : [], more: false, count: 1 };
 }

@@ -130,7 +130,10 @@ export class Model {
     kvs = [...kvs].sort(comparison(request));
     const more = request.limit > 0 && kvs.length > request.limit;
     if (more) kvs = kvs.slice(0, request.limit);
-    if (request.keysOnly) kvs = kvs.map((kv) => ({ ...kv, value: '' }));
+    if (request.keysOnly) {
+      const hasLeases = request.sortTarget === SortTarget.VALUE;
+      kvs = kvs.map((kv) => ({ ...kv, value: '', lease: hasLeases ? kv.lease : 0n }));
+    }
     return { kvs, count, more };
   }
 

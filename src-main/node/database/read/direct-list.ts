@@ -10,7 +10,7 @@ import { isEmptyRange, isSingleKey, keyRangeOf } from '../../mvcc/key-range.ts';
 import type { KvState } from '../../mvcc/kv-state.ts';
 import { hasRevisionFilter } from '../../mvcc/range.ts';
 import type { Walked } from '../../mvcc/types.ts';
-import { CURRENT_BYTES } from '../../storage/schema/current.ts';
+import { CURRENT_BYTES, withoutLease } from '../../storage/schema/current.ts';
 import { NOT_LOADED } from '../load/loaded-rows.ts';
 import type { LoadedState } from '../load/loading.ts';
 import type { KeySink } from '../load/missing-rows.ts';
@@ -63,7 +63,7 @@ export class DirectList implements KeySink {
     this.#found++;
     if (this.#isLate || (limit > 0 && this.#found > limit)) return;
     this.#begin();
-    if (keysOnly) this.#writer.add(key, version, NO_VALUE, 0);
+    if (keysOnly) this.#writer.add(key, withoutLease(version), NO_VALUE, 0);
     else this.#writer.add(key, version, version, CURRENT_BYTES);
   }
 

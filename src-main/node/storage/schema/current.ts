@@ -75,6 +75,14 @@ export function currentLeaseHalves(row: Buffer): { high: number; low: number } {
   return { high: row.readUInt32BE(LEASE), low: row.readUInt32BE(LEASE + 4) };
 }
 
+/** Returns a row with the same numbers and no lease. It is `row` itself if that has none. */
+export function withoutLease(row: Buffer): Buffer {
+  if (currentLease(row) === 0n) return row;
+  const copy = Buffer.alloc(CURRENT_BYTES);
+  row.copy(copy, 0, 0, LEASE);
+  return copy;
+}
+
 export function numbersOf(row: Buffer): VersionNumbers {
   return {
     createRevision: currentCreate(row),

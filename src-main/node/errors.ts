@@ -29,6 +29,7 @@ export const NODE_ERROR_CODES = [
   'Timeout',
   'TimeoutDueToLeaderFail',
   'TimeoutDueToConnectionLost',
+  'DeadlineExceeded',
   'Unhealthy',
   'Corrupt',
   'MemberNotFound',

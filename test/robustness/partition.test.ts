@@ -185,31 +185,36 @@ test(
   },
 );
 
-test('linearizable reads on followers do not fail during an election', inFull, async () => {
-  const { leader, followers } = await start();
-  let running = true;
-  const failures: unknown[] = [];
-  let reads = 0;
-  const readers = followers.map(async (i) => {
-    while (running) {
-      const response = await cluster
-        .at(i)
-        .client.get('before', false, 20_000)
-        .catch((error) => {
-          failures.push(error);
-        });
-      if (response?.kvs.length === 1) reads++;
-    }
-  });
-  await until('reads flow', () => reads > 20 || undefined);
-  await cluster.at(leader).kill('SIGKILL');
-  await leaderOf(followers);
-  const before = reads;
-  await until('reads resume', () => reads > before + 20 || undefined);
-  running = false;
-  await Promise.all(readers);
-  expect(failures).toEqual([]);
-});
+test(
+  'a linearizable read on a follower fails once when a new leader is elected',
+  inFull,
+  async () => {
+    const { leader, followers } = await start();
+    let running = true;
+    const failures: unknown[] = [];
+    let reads = 0;
+    const readers = followers.map(async (i) => {
+      while (running) {
+        const response = await cluster
+          .at(i)
+          .client.get('before', false, 20_000)
+          .catch((error) => {
+            failures.push(error);
+          });
+        if (response?.kvs.length === 1) reads++;
+      }
+    });
+    await until('reads flow', () => reads > 20 || undefined);
+    await cluster.at(leader).kill('SIGKILL');
+    await leaderOf(followers);
+    const before = reads;
+    await until('reads resume', () => reads > before + 20 || undefined);
+    running = false;
+    await Promise.all(readers);
+    const leaderChanged = { code: status.UNAVAILABLE, details: 'etcdserver: leader changed' };
+    expect(failures).toMatchObject([leaderChanged, leaderChanged]);
+  },
+);
 
 /** Writes continuously to the leader. Every put must succeed. */
 async function putFor(durationMs: number, leader: number): Promise<void> {

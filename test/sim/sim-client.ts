@@ -19,6 +19,7 @@ const UNKNOWN: ReadonlySet<string> = new Set([
   'Timeout',
   'TimeoutDueToLeaderFail',
   'TimeoutDueToConnectionLost',
+  'DeadlineExceeded',
   'Stopped',
   'LeaderChanged',
   'NoLeader',

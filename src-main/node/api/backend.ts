@@ -16,6 +16,7 @@ import type {
   StateMachine,
 } from '../apply/types.ts';
 import type { KvHash } from '../bolt/hash.ts';
+import type { NodeErrorCode } from '../errors.ts';
 import type { ClientFailures } from '../faults/client-failures.ts';
 import type { Faults } from '../faults/faults.ts';
 import type { LeaseView } from '../lease/types.ts';
@@ -158,8 +159,11 @@ export interface Backend {
     caller?: Caller,
     principal?: Principal,
   ): Promise<{ response: ApplyResponses[K]; revision: number }>;
-  /** Resolves once the local state includes every write acknowledged before the call (ReadIndex, thesis 6.4). Throws NodeError. */
-  linearizableRead(caller?: Caller): Promise<void>;
+  /**
+   * Resolves once the local state includes every write acknowledged before the call (ReadIndex, thesis 6.4). Throws
+   * NodeError. `withoutLeader` replaces Timeout if a Raft node has no leader when the call is made.
+   */
+  linearizableRead(caller?: Caller, withoutLeader?: NodeErrorCode): Promise<void>;
   /**
    * Renews a lease; a follower forwards the request to the leader. Returns the granted TTL in seconds, or 0 if the
    * lease is unknown or expired. A barrier saves the leader from confirming its leadership again.

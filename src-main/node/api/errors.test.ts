@@ -14,7 +14,9 @@ describe('the error table', () => {
       const mapped = toRpcError(new CodedError(code, 'internal wording'));
       expect(mapped).toBeInstanceOf(RpcError);
       const { status, message } = mapped as RpcError;
-      expect(message).toMatch(/^etcdserver: \S/);
+      expect(message).toMatch(
+        code === 'DeadlineExceeded' ? /^context deadline exceeded$/ : /^etcdserver: \S/,
+      );
       expect([RpcStatus.OK, RpcStatus.INTERNAL]).not.toContain(status);
       expect(status === RpcStatus.UNKNOWN).toBe(WITHOUT_CODE.has(code));
       expect(apiError(code)).toMatchObject({ code, message });

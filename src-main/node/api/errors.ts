@@ -78,6 +78,8 @@ const GRPC_ERRORS: Record<NodeErrorCode | ApiErrorCode, GrpcError> = {
     status: S.UNAVAILABLE,
     message: 'etcdserver: request timed out, possibly due to connection lost',
   },
+  // etcd returns Go's own error for a proposal that has waited for a leader in vain.
+  DeadlineExceeded: { status: S.DEADLINE_EXCEEDED, message: 'context deadline exceeded' },
   Unhealthy: { status: S.UNAVAILABLE, message: 'etcdserver: unhealthy cluster' },
   Corrupt: { status: S.DATA_LOSS, message: 'etcdserver: corrupt cluster' },
   MemberExist: { status: S.FAILED_PRECONDITION, message: 'etcdserver: member ID already exist' },

@@ -182,7 +182,7 @@ class LeaseApi {
   /** Takes a read barrier. Returns undefined if the term changed, because either leader may have confirmed it. */
   async #passBarrier(): Promise<PassedBarrier | undefined> {
     const term = this.#backend.header().raftTerm;
-    await this.#backend.linearizableRead();
+    await this.#backend.linearizableRead(undefined, 'NoLeader');
     if (this.#backend.header().raftTerm !== term) return undefined;
     return { term, index: this.#backend.state.appliedIndex };
   }

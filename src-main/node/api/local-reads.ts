@@ -9,6 +9,7 @@ import type {
 import { passFindings } from '../apply/findings.ts';
 import { rangesIn, readTxnSteps } from '../apply/txn.ts';
 import type { StateMachine } from '../apply/types.ts';
+import { nodeError } from '../errors.ts';
 import { leaseKeySteps } from '../lease/lease-table.ts';
 import type { LeaseView } from '../lease/types.ts';
 import type { KeySource } from '../mvcc/key-source.ts';
@@ -30,6 +31,8 @@ import { costOf, costOfBytes, costOfTxn, ReadScheduler } from './read-scheduler.
 /** The parts of a node that LocalReads needs. */
 export interface LocalNode extends Pick<Backend, 'linearizableRead'> {
   readonly state: StateMachine;
+  /** The number of leaders that this member has seen. */
+  readonly leaderChanges?: number;
   header(revision?: number): ResponseHeader;
   pacer(signal?: AbortSignal): Pacer;
   /** Runs `work` on a view of the state as of this call. */
@@ -85,7 +88,7 @@ export class LocalReads implements StateReads {
     principal: CurrentPrincipal,
   ): Promise<AnyRange> {
     const node = this.#node;
-    if (!request.serializable) await node.linearizableRead();
+    if (!request.serializable) await this.#passBarrier();
     else if (request.revision > node.state.revision) await this.#catchUp();
     const read = () => {
       const first = this.#attempt(() => this.#read(request, principal));
@@ -110,7 +113,7 @@ export class LocalReads implements StateReads {
     principal: CurrentPrincipal,
   ): Promise<TxnResponse> {
     const node = this.#node;
-    if (!isSerializable(request)) await node.linearizableRead();
+    if (!isSerializable(request)) await this.#passBarrier();
     else if (readsAfter(request, node.state.revision)) await this.#catchUp();
     const { state } = node;
     const check = () => state.checkPermissions(principal(), { $case: 'txn', value: request });
@@ -134,6 +137,13 @@ export class LocalReads implements StateReads {
     return this.#scheduler.take(caller, read, (response) =>
       response instanceof Promise ? LONG_COST : costOfTxn(response),
     );
+  }
+
+  /** As in etcd, a client's read fails if a leader is elected while it waits, and the client has to repeat it. */
+  async #passBarrier(): Promise<void> {
+    const { leaderChanges } = this.#node;
+    await this.#node.linearizableRead();
+    if (this.#node.leaderChanges !== leaderChanges) throw nodeError('LeaderChanged');
   }
 
   async keys(

@@ -1,6 +1,7 @@
 /** For each gRPC method: who may call it, and how recent this node's users and roles must be to decide that. */
 import { MemberListRequest, RangeRequest, TxnRequest } from '#proto/etcd/rpc.ts';
 import { FaultSet } from '#proto/raftdeck/inspect.ts';
+import type { NodeErrorCode } from '../errors.ts';
 import { isSerializable } from './local-reads.ts';
 
 /**
@@ -28,10 +29,14 @@ export type Freshness =
 export interface MethodRule {
   readonly callers: Callers;
   readonly needs: Freshness;
+  /** etcd's error if the call arrives without a leader and times out. The default is Timeout, as for a read. */
+  readonly withoutLeader?: NodeErrorCode;
   /** Returns true for an encoded request that asks for this member's own copy, and so works without a quorum. */
   readonly acceptsStale?: (request: Buffer) => boolean;
 }
 
+/** For methods that etcd serves through its log. */
+const LOGGED = { needs: 'barrier', withoutLeader: 'DeadlineExceeded' } as const;
 const PROBE: MethodRule = { callers: 'anybody', needs: 'nothing' };
 const KEYS: MethodRule = { callers: 'keys', needs: 'catchUp' };
 const RANGE: MethodRule = {
@@ -39,7 +44,7 @@ const RANGE: MethodRule = {
   acceptsStale: (request) => RangeRequest.decode(request).serializable,
 };
 /** For methods that revoke a lease or may grant one. */
-const LEASED_KEYS: MethodRule = { callers: 'keys', needs: 'barrierWithAuth' };
+const LEASED_KEYS: MethodRule = { ...LOGGED, callers: 'keys', needs: 'barrierWithAuth' };
 
 /**
  * Records hold keys and values, so a member must have caught up once and know the current users. After that it serves
@@ -59,19 +64,22 @@ const RULES: Readonly<Record<string, MethodRule>> = {
   // These two streams take their own read barriers, which their requests share.
   '/etcdserverpb.Watch/Watch': KEYS,
   '/etcdserverpb.Lease/LeaseKeepAlive': KEYS,
-  '/etcdserverpb.Lease/LeaseGrant': { callers: 'users', needs: 'barrierWithAuth' },
+  '/etcdserverpb.Lease/LeaseGrant': { ...LEASED_KEYS, callers: 'users' },
   '/etcdserverpb.Lease/LeaseRevoke': LEASED_KEYS,
-  '/etcdserverpb.Lease/LeaseTimeToLive': { callers: 'keys', needs: 'barrier' },
+  '/etcdserverpb.Lease/LeaseTimeToLive': {
+    callers: 'keys',
+    needs: 'barrier',
+    withoutLeader: 'NoLeader',
+  },
   '/etcdserverpb.Lease/LeaseLeases': { callers: 'keys', needs: 'barrierOrNoUsers' },
   '/etcdserverpb.Cluster/MemberList': {
     callers: 'users',
     needs: 'barrier',
     acceptsStale: (request) => !MemberListRequest.decode(request).linearizable,
   },
-  // Operators must be able to check that a node is alive, and /metrics reveals the same information.
-  '/etcdserverpb.Maintenance/Status': { callers: 'anybody', needs: 'configuration' },
+  '/etcdserverpb.Maintenance/Status': { callers: 'users', needs: 'configuration' },
   // Changes of alarms are checked again when they are applied.
-  '/etcdserverpb.Maintenance/Alarm': { callers: 'users', needs: 'barrier' },
+  '/etcdserverpb.Maintenance/Alarm': { ...LOGGED, callers: 'users' },
   // A snapshot of a surviving member is needed to recover from a lost quorum.
   '/etcdserverpb.Maintenance/Snapshot': { callers: 'root', needs: 'barrierOrNoUsers' },
   // A hash reveals less than a snapshot, and shows which survivor to take it from.
@@ -85,10 +93,10 @@ const RULES: Readonly<Record<string, MethodRule>> = {
   },
   '/etcdserverpb.Auth/Authenticate': { callers: 'anybody', needs: 'catchUp' },
   // Needs no login, but an invalid token is an error.
-  '/etcdserverpb.Auth/AuthStatus': { callers: 'keys', needs: 'barrier' },
+  '/etcdserverpb.Auth/AuthStatus': { ...LOGGED, callers: 'keys' },
   // Users may see their own roles.
-  '/etcdserverpb.Auth/UserGet': { callers: 'keys', needs: 'barrier' },
-  '/etcdserverpb.Auth/RoleGet': { callers: 'keys', needs: 'barrier' },
+  '/etcdserverpb.Auth/UserGet': { ...LOGGED, callers: 'keys' },
+  '/etcdserverpb.Auth/RoleGet': { ...LOGGED, callers: 'keys' },
   '/v3lockpb.Lock/Lock': LEASED_KEYS,
   '/v3lockpb.Lock/Unlock': KEYS,
   '/v3electionpb.Election/Campaign': LEASED_KEYS,
@@ -117,7 +125,7 @@ const RULES: Readonly<Record<string, MethodRule>> = {
 
 /** A method that is not listed gets the strictest rule, so that nothing new is open by mistake. */
 export function ruleOf(path: string): MethodRule {
-  return RULES[path] ?? { callers: 'root', needs: 'barrier' };
+  return RULES[path] ?? { ...LOGGED, callers: 'root' };
 }
 
 function onlyHeals(request: Buffer): boolean {

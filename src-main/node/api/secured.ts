@@ -120,7 +120,7 @@ class AuthCheck {
     if (acceptsStale(rule, request)) return backend.catchUp?.waitOrAcceptStale();
     checkLeader(backend, context);
     try {
-      await backend.linearizableRead(context);
+      await backend.linearizableRead(context, rule.withoutLeader);
     } catch (error) {
       if (rule.needs !== 'barrierOrNoUsers' || !this.#isOpenCopy) throw error;
     }

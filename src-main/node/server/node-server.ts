@@ -16,6 +16,7 @@ import { LocalReads } from '../api/local-reads.ts';
 import type { BatchingStateMachine } from '../apply/state-machine.ts';
 import type { ApplyResponses, InternalRequestBody, RequestKind } from '../apply/types.ts';
 import type { KvHash } from '../bolt/hash.ts';
+import type { NodeErrorCode } from '../errors.ts';
 import { ClientFailures } from '../faults/client-failures.ts';
 import type { Faults } from '../faults/faults.ts';
 import { minimumTtlSeconds } from '../lease/expiry.ts';
@@ -181,8 +182,8 @@ export class NodeServer implements Backend, InspectBackend {
     }>;
   }
 
-  linearizableRead(): Promise<void> {
-    return this.#group.linearizableRead();
+  linearizableRead(_caller?: Caller, withoutLeader?: NodeErrorCode): Promise<void> {
+    return this.#group.linearizableRead(withoutLeader);
   }
 
   leaseRenew(id: bigint, barrier?: PassedBarrier): Promise<number> {

@@ -26,8 +26,6 @@ const NEW_ETCD = builtEtcd('3.7.4');
 
 /** The intentional differences from etcd, with their reasons. */
 const DIFFERENCES: Readonly<Record<string, string>> = {
-  '/etcdserverpb.Maintenance/Status ':
-    'the app needs the status to monitor its nodes, and older etcd versions also allowed it',
   '/etcdserverpb.Cluster/MemberAdd ': 'etcd validates the URLs before it authenticates the caller',
   '/etcdserverpb.Auth/Authenticate no password':
     'etcd reveals to anonymous callers that the user exists',

@@ -10,7 +10,8 @@ import { bytes } from './people.ts';
 import { OWN_ROWS, ROWS, type Row, row } from './rows.ts';
 
 /**
- * - `probe`, `status`, `login`: need no permission.
+ * - `probe`, `login`: need no permission.
+ * - `status`: needs a user, and only the cluster's configuration.
  * - `stale`: reads the member's local state.
  * - `running`: uses the local state of a member that has caught up at least once.
  * - `open`: like `running`, but only if that state has never had users.

@@ -6,7 +6,7 @@ import { freePorts } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import { AuthService } from '#proto/etcd/auth.ts';
 import { HTTP_ROUTES } from '#proto/etcd/http.ts';
-import { ClusterService, KVService, PutRequest } from '#proto/etcd/rpc.ts';
+import { ClusterService, KVService, MaintenanceService, PutRequest } from '#proto/etcd/rpc.ts';
 import { FaultLabService, FaultSet } from '#proto/raftdeck/inspect.ts';
 import { type ClusterOptions, TestCluster, type TestMember } from '../../support/cluster.ts';
 import { builtEtcd } from '../../support/etcd-versions.ts';
@@ -64,10 +64,22 @@ async function secure(member: TestMember): Promise<Login> {
   return { token: await logIn(caller, 'admin'), basic: `admin:${PASSWORD}` };
 }
 
-/** Returns the faults that disturb all links of a member. */
-async function linksOf(cluster: TestCluster, member: TestMember, fault: object): Promise<FaultSet> {
-  const statuses = await Promise.all(cluster.others(member).map(({ client }) => client.status()));
-  const links = statuses.map(({ header }) => ({ peer: header?.memberId ?? 0n, ...fault }));
+function statusOf(member: TestMember, { token }: Login) {
+  return callerOf(member).call(MaintenanceService.status, {}, token);
+}
+
+/** Waits until one of these members leads. */
+function leaderAmong(members: TestMember[], login: Login): Promise<TestMember> {
+  return until('a leader', async () => {
+    const statuses = await Promise.all(members.map((member) => statusOf(member, login)));
+    return members[statuses.findIndex((status) => status?.leader === status?.header?.memberId)];
+  });
+}
+
+/** Returns the faults that disturb the links to these members. */
+async function linksTo(members: TestMember[], login: Login, fault: object): Promise<FaultSet> {
+  const statuses = await Promise.all(members.map((member) => statusOf(member, login)));
+  const links = statuses.map((status) => ({ peer: status?.header?.memberId ?? 0n, ...fault }));
   return FaultSet.fromPartial({ links });
 }
 
@@ -196,9 +208,12 @@ test.for([
     const login = await secure(member);
     const enables = change === 'auth is enabled';
     if (enables) await asRoot(member)(AuthService.authDisable, {});
-    const cut = await linksOf(cluster, member, { cutIncoming: true, cutOutgoing: true });
+    const cut = await linksTo(cluster.others(member), login, {
+      cutIncoming: true,
+      cutOutgoing: true,
+    });
     await callerOf(member).call(FaultLabService.set, cut, login.token);
-    const next = await cluster.leader(cluster.others(member));
+    const next = await leaderAmong(cluster.others(member), login);
     if (enables) await callerOf(next).call(AuthService.authEnable, {});
     else await asRoot(next)(AuthService.userRevokeRole, { name: 'admin', role: 'root' });
     // Without a quorum the member cannot catch up when the last calls heal its links.
@@ -213,7 +228,7 @@ test('a follower that lags behind a change of password rejects the old login', i
   const leader = await cluster.leader();
   const member = cluster.others(leader)[0] as TestMember;
   const login = await secure(member);
-  const delay = await linksOf(cluster, member, { delayMs: 1_500 });
+  const delay = await linksTo(cluster.others(member), login, { delayMs: 1_500 });
   await callerOf(member).call(FaultLabService.set, delay, login.token);
   const change = { name: 'admin', password: 'another', hashedPassword: '' };
   await asRoot(leader)(AuthService.userChangePassword, change);

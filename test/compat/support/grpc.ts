@@ -14,6 +14,8 @@ import {
   type DeleteRangeResponse,
   type HashKVResponse,
   type LeaseGrantResponse,
+  type LeaseKeepAliveRequest,
+  type LeaseKeepAliveResponse,
   type LeaseRevokeResponse,
   PutRequest,
   type PutResponse,
@@ -254,6 +256,28 @@ export class WatchCall {
     const enough = () => (all().length >= count ? true : undefined);
     await until(`${count} watch events, has ${all().length}`, enough, CALL_TIMEOUT_MS);
     return all().slice(0, count);
+  }
+
+  close(): void {
+    this.#stream.cancel();
+  }
+}
+
+/** A LeaseKeepAlive stream and its final status. */
+export class KeepAliveCall {
+  readonly ended: Promise<GrpcFailure>;
+  readonly #stream: ClientDuplexStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>;
+
+  constructor(clients: GrpcClients, metadata: Record<string, string> = {}) {
+    this.#stream = clients.lease.leaseKeepAlive(Metadata.fromHttp2Headers(metadata));
+    this.#stream.on('error', () => {}).resume();
+    this.ended = new Promise((resolve) =>
+      this.#stream.on('status', ({ code, details }) => resolve({ code, message: details })),
+    );
+  }
+
+  send(ID: bigint): void {
+    this.#stream.write({ ID });
   }
 
   close(): void {

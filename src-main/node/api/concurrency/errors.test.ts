@@ -16,9 +16,11 @@ describe('lock and election errors', () => {
   });
 
   it.each([...CONCURRENCY_ERROR_CODES.map(concurrencyError), ...NODE_ERROR_CODES.map(apiError)])(
-    'are returned with status UNKNOWN: $code',
+    'are returned with status UNKNOWN, except for an exceeded deadline: $code',
     async (error) => {
-      const expected = { status: RpcStatus.UNKNOWN, message: error.message };
+      const status =
+        error.code === 'DeadlineExceeded' ? RpcStatus.DEADLINE_EXCEEDED : RpcStatus.UNKNOWN;
+      const expected = { status, message: error.message };
       await expect(thrown(error)).rejects.toBeInstanceOf(RpcError);
       await expect(thrown(error)).rejects.toMatchObject(expected);
     },

@@ -34,7 +34,7 @@ export function callEnded(): RpcError {
 
 /**
  * Converts errors to status UNKNOWN. etcd serves locks and elections through an internal client, which drops the status
- * and keeps only the message.
+ * and keeps only the message, except for an expired deadline.
  */
 export async function withoutStatus<T>(run: () => Promise<T>): Promise<T> {
   try {
@@ -45,7 +45,8 @@ export async function withoutStatus<T>(run: () => Promise<T>): Promise<T> {
       throw new RpcError(RpcStatus.UNKNOWN, MESSAGES[error.code], { cause: error });
     }
     const mapped = toRpcError(error);
-    if (!(mapped instanceof RpcError)) throw mapped;
+    if (!(mapped instanceof RpcError) || mapped.status === RpcStatus.DEADLINE_EXCEEDED)
+      throw mapped;
     throw new RpcError(RpcStatus.UNKNOWN, mapped.message, { cause: error });
   }
 }

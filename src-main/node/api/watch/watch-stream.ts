@@ -154,7 +154,14 @@ export class WatchStream implements EntryOwner {
    * Events from entries that this node has yet to apply are checked when they are delivered.
    */
   get #needsBarrier(): boolean {
-    return this.#backend.isStateless === true || this.#users.isUsed;
+    if (this.#backend.isStateless === true) return true;
+    // An anonymous caller is rejected immediately, as in etcd. The app identifies a member by that response.
+    return this.#users.isUsed && !(this.#users.enabled && this.#isAnonymous);
+  }
+
+  get #isAnonymous(): boolean {
+    const { principal, refusal } = this.#caller();
+    return principal === undefined && refusal === undefined;
   }
 
   get #isCaughtUpLeader(): boolean {

@@ -107,7 +107,7 @@ test('a violated invariant is reported as fatal, instead of being thrown to the 
   });
 });
 
-test('a proposal waits until the leader is connected, and is then forwarded once', async () => {
+test('a proposal waits for the first connection to the leader, but not for a broken one', async () => {
   const proposed: Message[] = [];
   let isConnected = false;
   const options: Partial<DriverOptions> = {
@@ -133,6 +133,10 @@ test('a proposal waits until the leader is connected, and is then forwarded once
     await turn();
     expect(proposed.map(({ to, entries }) => [to, entries.length])).toEqual([[2n, 1]]);
     expect(proposals.hasOutbox).toBe(false);
+    isConnected = false;
+    proposals.add(body, 5_000, raft.leader, undefined).catch(() => {});
+    await turn();
+    expect([proposed.length, proposals.hasOutbox]).toEqual([2, false]);
   });
 });
 

@@ -90,6 +90,8 @@ export class RaftDriver {
   #leader = 0n;
   #role: Role = 'follower';
   #term = 0;
+  /** The latest term in which this member has been connected to the leader. */
+  #connectedTerm = 0;
 
   constructor(options: DriverOptions) {
     this.#o = options;
@@ -294,10 +296,14 @@ export class RaftDriver {
 
   #propose(): void {
     const { proposals, raft } = this.#o;
-    if (!proposals.hasOutbox || raft.leader === 0n) return;
-    // The leader may have connected to this member before this member connected to it. Proposals sent now would be
-    // lost, and their callers would wait for a timeout.
-    if (!raft.isLeader && !this.#o.isConnected(raft.leader)) return;
+    if (raft.leader === 0n) return;
+    // The leader may have connected to this member before this member connected to it, so proposals wait for the first
+    // connection of a term. If that breaks, they are lost and time out, as in etcd.
+    if (this.#connectedTerm !== raft.term) {
+      if (!raft.isLeader && !this.#o.isConnected(raft.leader)) return;
+      this.#connectedTerm = raft.term;
+    }
+    if (!proposals.hasOutbox) return;
     const data = proposals.takeOutbox(raft.isLeader ? raft.term : undefined);
     const refused = batches(data, ({ length }) => length, MAX_PROPOSED_BYTES).filter((part) => {
       const result = raft.propose(part);

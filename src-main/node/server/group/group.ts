@@ -4,7 +4,7 @@ import { type Message, MessageType, type SnapshotHeader } from '#proto/raftdeck/
 import type { BatchingStateMachine } from '../../apply/state-machine.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
 import type { NodeConfig } from '../../config.ts';
-import { nodeError } from '../../errors.ts';
+import { type NodeErrorCode, nodeError } from '../../errors.ts';
 import type { NodeIo } from '../../io.ts';
 import { RaftNode } from '../../raft/index.ts';
 import { raftTiming } from '../../raft/timing.ts';
@@ -147,9 +147,10 @@ export class RaftGroup {
     });
   }
 
-  linearizableRead(): Promise<void> {
+  linearizableRead(withoutLeader?: NodeErrorCode): Promise<void> {
     if (this.#stopping) return Promise.reject(nodeError('Stopped'));
-    const done = this.driver.reads.request(this.#deadlineMs());
+    const timeoutCode = this.raft.leader === 0n ? withoutLeader : undefined;
+    const done = this.driver.reads.request(this.#deadlineMs(), timeoutCode);
     this.driver.wake();
     return done;
   }

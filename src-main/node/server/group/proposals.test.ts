@@ -43,6 +43,15 @@ test('proposals that are put back stay ahead of newer ones, in order', () => {
   expect(ids).toHaveLength(3);
 });
 
+test('an overdue call exceeds its deadline only if it has had no leader since it arrived', async () => {
+  const proposals = new Proposals(1n, 1);
+  const forwarded = proposals.add(body, 10, 2n, undefined);
+  const unsent = proposals.add(body, 10, 0n, undefined);
+  proposals.expire(10, 0n);
+  await expect(forwarded).rejects.toMatchObject({ code: 'Timeout' });
+  await expect(unsent).rejects.toMatchObject({ code: 'DeadlineExceeded' });
+});
+
 test('overdue calls time out, with a different code if the leader has changed', async () => {
   const proposals = new Proposals(1n, 1);
   const same = proposals.add(body, 10, 1n, undefined);

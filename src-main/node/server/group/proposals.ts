@@ -35,6 +35,12 @@ function slotId(id: bigint): number {
   return Number(BigInt.asUintN(32, id));
 }
 
+/** Returns etcd's error for a request that has timed out, by the leader at its arrival and the current one. */
+function timeoutCode(before: bigint, now: bigint): NodeErrorCode {
+  if (now === 0n) return before === 0n ? 'DeadlineExceeded' : 'Timeout';
+  return before === now ? 'Timeout' : 'TimeoutDueToLeaderFail';
+}
+
 /** Matches applied entries to the calls that wait for them, by an id that is unique across members and restarts. */
 export class Proposals {
   readonly #waiting = new IdTable<Waiting>();
@@ -200,7 +206,7 @@ export class Proposals {
       }
       this.#take(waiting.id);
       this.#failed++;
-      waiting.reject(nodeError(waiting.leader === leader ? 'Timeout' : 'TimeoutDueToLeaderFail'));
+      waiting.reject(nodeError(timeoutCode(waiting.leader, leader)));
     }
   }
 

@@ -7,6 +7,7 @@ export const MAX_PENDING_READS = 50_000;
 
 interface Waiter {
   deadlineMs: number;
+  timeoutCode: NodeErrorCode;
   resolve(): void;
   reject(error: CodedError<NodeErrorCode>): void;
 }
@@ -40,10 +41,12 @@ export class ReadBatcher {
     this.#retryMs = retryMs;
   }
 
-  request(deadlineMs: number): Promise<void> {
+  request(deadlineMs: number, timeoutCode: NodeErrorCode = 'Timeout'): Promise<void> {
     if (this.#pending >= MAX_PENDING_READS) return Promise.reject(nodeError('TooManyRequests'));
     this.#pending++;
-    return new Promise((resolve, reject) => this.#next.push({ deadlineMs, resolve, reject }));
+    return new Promise((resolve, reject) =>
+      this.#next.push({ deadlineMs, timeoutCode, resolve, reject }),
+    );
   }
 
   get hasPending(): boolean {
@@ -119,7 +122,7 @@ export class ReadBatcher {
         continue;
       }
       this.#pending--;
-      waiter.reject(nodeError('Timeout'));
+      waiter.reject(nodeError(waiter.timeoutCode));
     }
     return kept;
   }

@@ -34,8 +34,12 @@ export const editsMessage = defineMessages('edits', {
     en: 'To keep the later change and revert only your edit, choose “Revert my edit…” in the app’s History.',
     zh: '如需保留之后的更改并仅还原你的编辑，请在应用的“历史”中选择“还原我的编辑…”。',
   },
-  lockExpired: {
-    en: 'the key is named after a lease that has ended, as in a lock or a service registry, so nothing would ever delete it again',
-    zh: '该键以一个已结束的租约命名（如锁或服务注册的键），恢复后将永远不会被删除',
+  leaseEnded: {
+    en: 'the lease of {key} has ended, so the restored key would never expire',
+    zh: '{key} 的租约已结束，恢复后的键将永不过期',
+  },
+  revertWithLeased: {
+    en: 'Revert the change in History, where you can leave out or include such keys.',
+    zh: '请在“历史”中还原该更改，在那里可以选择跳过或包含此类键。',
   },
 });

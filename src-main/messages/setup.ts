@@ -72,10 +72,11 @@ export const setupMessage = defineMessages('setup', {
   },
   seedLeased: {
     en: {
-      one: '{n} key had a lease and will not expire here. Remove such keys from the seed.',
-      other: '{n} keys had a lease and will not expire here. Remove such keys from the seed.',
+      one: 'Skipped {n} key that had a lease. To write it, import the file with --include-leased.',
+      other:
+        'Skipped {n} keys that had a lease. To write them, import the file with --include-leased.',
     },
-    zh: '有 {n} 个键原本带有租约，在这里不会过期。请从初始数据中移除这些键。',
+    zh: '已跳过 {n} 个原本带有租约的键。如需写入，请使用 --include-leased 导入该文件。',
   },
   seedAndSnapshot: {
     en: 'a restore takes its data from the snapshot, so it cannot also have a seed',

@@ -70,12 +70,10 @@ export function undoAction(
       }
       const { changed, revision } = last;
       const skipped = last.conflicts + last.leaseEnded;
-      const dropped = changed > 1 ? 'leasesDropped' : 'leaseDropped';
-      const done = last.isLeaseDropped ? dropped : isRedo ? 'redone' : 'undone';
       const reverse = action(last.id, !isRedo);
       if (skipped > 0) fail(w('partial', { changed, total: changed + skipped }), reverse);
       else {
-        const result = w(done, { cluster: name, revision });
+        const result = w(isRedo ? 'redone' : 'undone', { cluster: name, revision });
         const text = last.deleted ? w('keysDeleted', { done: result, n: last.deleted }) : result;
         app.toasts.done(last.mayRestoreDeleted ? w('unchecked', { done: text }) : text, reverse);
       }

@@ -7,8 +7,6 @@ const en = {
   redoBypasses: 'Redo bypasses the Kubernetes API server.',
   undone: 'Undone in {cluster} at revision {revision}.',
   redone: 'Redone in {cluster} at revision {revision}.',
-  leaseDropped: 'Restored at revision {revision} without its lease, which has expired.',
-  leasesDropped: 'Restored at revision {revision}. Keys whose lease has expired now have none.',
   keysDeleted: { one: '{done} {n} key was deleted.', other: '{done} {n} keys were deleted.' },
   unchecked: '{done} Raftdeck could not check for a later deletion by another client.',
   partial:
@@ -34,8 +32,6 @@ export const undoMessages: Messages<typeof en> = {
     redoBypasses: '重做会绕过 Kubernetes API 服务器。',
     undone: '已在 {cluster} 中撤销，修订版本 {revision}。',
     redone: '已在 {cluster} 中重做，修订版本 {revision}。',
-    leaseDropped: '已在修订版本 {revision} 恢复；原租约已过期，因此不带租约。',
-    leasesDropped: '已在修订版本 {revision} 恢复；租约已过期的键不再带租约。',
     keysDeleted: '{done}删除了 {n} 个键。',
     unchecked: '{done}Raftdeck 无法检查其他客户端之后是否执行过删除。',
     partial: '仅恢复了 {total} 个键中的 {changed} 个，其余的键或其租约之后已发生变化。',

@@ -58,7 +58,6 @@ async function deleteExtraKeys(source: AccessInput, etcdAddress: string, prefix:
     id,
     to: 'right',
     kinds: ['right'],
-    skipsLeased: true,
     selection: { filter: { kinds: ['right'], text: '' }, isAll: true, folders: [], keys: [] },
   });
   await until('the end of the operation', () => ends.length > 0);
@@ -102,6 +101,19 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect({ code, stdout }).toEqual({ code: 1, stdout: '4 keys copied\n' });
     expect(etcd.read()).toEqual(['/db=main', '/db-old=x', '/db/port=5432', '/job-0000000002=v']);
   });
+
+  it.for(['jsonl', 'yaml', 'csv'])(
+    'leaves an ephemeral node out of the import of its %s export',
+    inFull,
+    async (format) => {
+      const etcd = await startTarget();
+      const file = join(await tempDir(), `shop.${format}`);
+      await keys(['export', '/db', '/leader', '-o', file, '--endpoints', `${server.url}/shop`]);
+      const { code, stderr } = await keys(['import', file, '--endpoints', etcd.address]);
+      expect(stderr).toContain('Skipped 1 key with a lease');
+      expect([code, etcd.read()]).toEqual([0, ['/db=main']]);
+    },
+  );
 
   it('copies only the differences in a second run, and undoes it', inFull, async () => {
     const etcd = await startTarget();

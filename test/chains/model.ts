@@ -34,9 +34,7 @@ export interface Unit {
 
 export class Operation {
   id = '';
-  /** The step of the chain in which it started. */
-  firstStep: number | undefined;
-  /** The cluster's revision before that step. */
+  /** The cluster's revision before the step of the chain in which it started. */
   startRevision = Number.POSITIVE_INFINITY;
   readonly change: Change;
   readonly units: Unit[];
@@ -45,7 +43,7 @@ export class Operation {
   /** True for the original and for a redo. */
   readonly applies: boolean;
   readonly written = new Map<Unit, { before: Row[]; after: Row[]; revision: number }>();
-  /** Keys that the preview excluded because their destination exists. */
+  /** Keys that the preview excluded because their destination exists, or all keys if it has excluded every one. */
   occupied = 0;
   isFinished = false;
   isListed = true;
@@ -99,9 +97,7 @@ export class Model {
   readonly #rows = new Map<string, Row>();
   /** The commits that changed each key, oldest first. */
   readonly #commits = new Map<string, Commit[]>();
-  /** The step in which each lease has ended. */
-  readonly #endedLeases = new Map<bigint, number>();
-  #step = 0;
+  readonly #endedLeases = new Set<bigint>();
   /** The operation that wrote each revision. */
   readonly #writers = new Map<number, Operation>();
   #revision = 0;
@@ -110,7 +106,6 @@ export class Model {
 
   beginStep(): void {
     this.#stepStart = this.#revision;
-    this.#step += 1;
   }
 
   /** A deletion up to this revision may have left no trace. */
@@ -129,15 +124,19 @@ export class Model {
       const unit: Unit = { ...names, keys, ...state, hadTarget: this.row(target) !== null };
       operation.units.push(unit);
       if (this.#isUpToDate(change, unit)) continue;
+      if (this.#isLeftOut(change, unit)) continue;
       unit.isPlanned = !('overwrite' in change) || change.overwrite || !unit.hadTarget;
       if (!unit.isPlanned) operation.occupied += 1;
+    }
+    const { units } = operation;
+    if (!units.some((unit) => unit.isPlanned || this.#isUpToDate(change, unit))) {
+      operation.occupied = units.length;
     }
     return operation;
   }
 
   add(operation: Operation, id: string): void {
     operation.id = id;
-    operation.firstStep = this.#step;
     operation.startRevision = this.#stepStart;
     operation.parent?.undos.push(operation);
     this.operations.push(operation);
@@ -150,7 +149,7 @@ export class Model {
       this.#attribute(commit, running);
       this.#writers.set(commit.revision, running);
     }
-    if (commit.endedLease) this.#endedLeases.set(commit.endedLease, this.#step);
+    if (commit.endedLease) this.#endedLeases.add(commit.endedLease);
     this.#revision = commit.revision;
     for (const [key, row] of commit.rows) {
       this.#rows.set(key, row);
@@ -159,7 +158,7 @@ export class Model {
     for (const { change, units } of this.operations.filter(({ isFinished }) => !isFinished)) {
       for (const unit of units) {
         const isGone = unit.source !== undefined && !this.row(unit.source);
-        unit.isMoot ||= isGone || this.#isUpToDate(change, unit);
+        unit.isMoot ||= isGone || this.#isUpToDate(change, unit) || this.#isLeftOut(change, unit);
       }
     }
   }
@@ -176,14 +175,8 @@ export class Model {
         const isRecorded = writer?.isListed && !writer.wasKilled;
         return revision <= unit.revision || (isRecorded && revision <= operation.startRevision);
       });
-    // The undo of a save drops a lease that has ended before it starts, and skips the key if the lease ends later.
-    const losesLease = (unit: Unit): boolean => {
-      const endedIn = this.#endedLeases.get(parent?.written.get(unit)?.before[0]?.lease ?? 0n);
-      return operation.isEdit && (endedIn ?? -1) >= (operation.firstStep ?? this.#step);
-    };
     const due = this.allowed(operation).filter(
       (unit) =>
-        !losesLease(unit) &&
         (unit.isPlanned || operation.parent !== null) &&
         unit.keys.every((key) => this.#isUntouched(key, unit) || isKnown(key, unit)),
     );
@@ -273,9 +266,12 @@ export class Model {
     }
     // A destination that was deleted after the preview is created again.
     if (present && !(unit.isPlanned && this.#isUntouched(target, unit))) return null;
-    if (change.kind === 'move') return [this.row(source), null];
-    const lease = change.kind === 'import' ? (present?.lease ?? 0n) : 0n;
-    return [{ value: this.#valueOf(change, unit), lease }];
+    if (this.#isLeftOut(change, unit)) return null;
+    const row = {
+      value: this.#valueOf(change, unit),
+      lease: present?.lease || (this.row(source)?.lease ?? 0n),
+    };
+    return change.kind === 'move' ? [row, null] : [row];
   }
 
   #restoredRows(operation: Operation, unit: Unit): Row[] | null {
@@ -290,8 +286,8 @@ export class Model {
       const readableAfter = Math.max(unit.revision, this.#compactedAt);
       if (this.#isDeletedSince(key, readableAfter, operation)) return null;
       const hasExpired = before !== null && this.#endedLeases.has(before.lease);
-      if (hasExpired && !isEdit && (!exists || change.kind === 'lease')) return null;
-      rows.push(hasExpired ? (isEdit ? { ...before, lease: 0n } : null) : before);
+      if (hasExpired && (isEdit || !exists || change.kind === 'lease')) return null;
+      rows.push(hasExpired ? null : before);
     }
     return rows;
   }
@@ -346,7 +342,11 @@ export class Model {
     if (change.kind === 'lease') return this.row(unit.source)?.lease === change.lease;
     const present = this.row(unit.target);
     if (present?.value !== this.#valueOf(change, unit)) return false;
-    return change.kind === 'import' || (change.kind === 'copy' && present.lease === 0n);
+    return change.kind === 'import' || change.kind === 'copy';
+  }
+
+  #isLeftOut(change: Change, { source }: Unit): boolean {
+    return change.kind === 'copy' && Boolean(this.row(source)?.lease);
   }
 
   #valueOf(change: Change, { source, target = '' }: Unit): string {

@@ -32,7 +32,8 @@ export function planRevert(model: Model, request: RevertRequest): ExpectedRevert
       counts[row] += 1;
       continue;
     }
-    const isLeased = Boolean(before?.lease || model.row(key)?.lease);
+    const [had, has, gets] = [before, model.row(key), row].map((one) => one?.lease ?? 0n);
+    const isLeased = [had, has].some((lease) => lease !== 0n && lease !== gets);
     if (isLeased) counts.leased += 1;
     if (isLeased && !includesLeased) continue;
     counts[row === null ? 'deletes' : 'restores'] += 1;

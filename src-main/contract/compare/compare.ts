@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { clusterId, decodesKeys, inCluster, keyBytes, revision, searchWords } from '../fields.ts';
-import { type BulkProgress, bulkScope, keepsLeases, stays } from '../keys/bulk.ts';
+import { type BulkProgress, bulkScope, includesLeased, stays } from '../keys/bulk.ts';
 import {
   COMPARE_KINDS,
   COMPARE_PAGE_ROWS,
@@ -133,9 +133,8 @@ export const COMPARE_STREAMS = {
       to: sideName,
       selection,
       kinds,
-      skipsLeased: z.boolean(),
+      includesLeased,
       skipsTerminating,
-      keepsLeases,
       stays,
     }),
     output: gives<BulkProgress>(),
@@ -177,8 +176,6 @@ export interface CompareProgress {
   excluded: number;
   /** Both sides are one store, through the same connection or two. */
   isSameStore: boolean;
-  /** The side that is a snapshot or an earlier revision of the other one. It is known once the scan is done. */
-  ownPast?: SideName;
   isDone: boolean;
 }
 
@@ -245,7 +242,7 @@ export interface ComparePage {
 
 export interface CompareTally {
   keys: number;
-  /** How many of the keys have a lease on either side. */
+  /** How many of the keys are written to side `to` only with `includesLeased`. */
   leased: number;
   /** How many further keys `skipsTerminating` leaves out. */
   terminating?: number;

@@ -407,7 +407,7 @@ export interface RevertCheck extends UndoCheck {
   unchecked?: number;
   /** The keys that would get a value from inside the range of `netSince`, and the first of them with that value's revision. */
   intermediate?: { count: number; key: Uint8Array; revision: number } | undefined;
-  /** Keys that have or had a lease. They are reverted only with `includesLeased`. */
+  /** Keys that would lose a lease or not get theirs back. They are reverted only with `includesLeased`. */
   leased: number;
   /** The revision and the hash of the finished preview, to pass to `history.revert`. */
   checkedAt: number;

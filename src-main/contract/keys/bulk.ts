@@ -32,21 +32,12 @@ export const bulkScope = z.discriminatedUnion('kind', [
 /** Every key must start with `from`, which is replaced by `to`. */
 const renaming = { from: keyBytes, to: keyBytes, replace: z.boolean() };
 
-/** Whether overwritten keys stay on their leases. By default, they do only in an import or a revert. */
-export const keepsLeases = z.boolean().optional();
+/** Also writes the keys that had a lease and do not get it back. See `writtenLease`. */
+export const includesLeased = z.boolean().optional();
 
 const action = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('delete') }).strict(),
-  /** The copies have no lease. `skipLeased` leaves out the keys that have one. */
-  z
-    .object({
-      kind: z.literal('copy'),
-      ...renaming,
-      skipLeased: z.boolean().optional(),
-      keepsLeases,
-    })
-    .strict(),
-  /** Each key keeps its lease. */
+  z.object({ kind: z.literal('copy'), ...renaming, includesLeased }).strict(),
   z.object({ kind: z.literal('move'), ...renaming }).strict(),
   /** null detaches the keys from their leases or, with `ttl`, attaches them to one new lease, which the run grants. */
   z
@@ -154,10 +145,8 @@ export interface BulkCheck extends RoleVerdict {
   same: number;
   /** Keys that currently have a lease. */
   onLease: number;
-  /** Keys with a lease whose copies will not expire. Absent if there are none. */
-  permanent?: number;
-  /** Overwritten keys that a copy detaches from their leases. Absent if there are none. */
-  detached?: number | undefined;
+  /** Keys that are copied only with `includesLeased`. Absent if there are none. */
+  leased?: number | undefined;
   /** Individually named keys that do not exist. Absent if there are none, and until the check is done. */
   missing?: number | undefined;
   /** Keys that are skipped because they were written after `matchedAt`. Absent if there are none. */
@@ -234,8 +223,6 @@ export interface BulkProgress {
   leaseEnded: number;
   /** Keys that were skipped because a request with only that key exceeds a size limit, if any. */
   tooLarge?: number;
-  /** For the undo of an edit: the key was restored without its lease, which has expired. */
-  isLeaseDropped?: boolean;
   /** For an undo that has stopped: how many keys it has deleted without moving them, if any. */
   deleted?: number;
   /** For an undo that has stopped: keys that are not restored yet. Undoing the operation again resumes it. */

@@ -3,7 +3,7 @@ import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
 import type { ChangedValues, ValueSummary } from '../history/history.ts';
 import type { RoleVerdict } from '../users/users.ts';
-import { type BulkProgress, bulkScope, keepsLeases, listsAll, stays } from './bulk.ts';
+import { type BulkProgress, bulkScope, includesLeased, listsAll, stays } from './bulk.ts';
 import {
   EXPORT_FORMATS,
   IMPORT_ENCODINGS,
@@ -30,9 +30,6 @@ const importFormat = z.enum(IMPORT_FORMATS);
 const importId = z.string().regex(/^i[0-9]{1,9}$/);
 /** Whether existing keys are overwritten or skipped. */
 const overwrite = z.boolean();
-
-/** The file holds this cluster's own past, so a key that had a lease then keeps its present one, despite `keepsLeases`. */
-const isOwnPast = z.boolean().optional();
 
 export const KEY_TRANSFER_CALLS = {
   /**
@@ -81,14 +78,11 @@ export const KEY_TRANSFER_STREAMS = {
     input: inCluster({
       id: importId,
       overwrite,
-      keepsLeases,
-      isOwnPast,
+      includesLeased,
       format: importFormat.optional(),
       /** Prepended to each key. */
       prefix: keyBytes.optional(),
       encoding: z.enum(IMPORT_ENCODINGS).optional(),
-      /** Leaves out the keys that had a lease when the file was written. */
-      skipLeased: z.boolean().optional(),
       /** As for the run. It affects only the check against the user's role, and no count. */
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).optional(),
       listsAll,
@@ -105,8 +99,7 @@ export const KEY_TRANSFER_STREAMS = {
     input: inCluster({
       id: importId,
       overwrite,
-      keepsLeases,
-      isOwnPast,
+      includesLeased,
       /** Existing keys for which `overwrite` is inverted. */
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).default([]),
       revision,
@@ -179,7 +172,7 @@ export interface ImportedFile {
   omitted: string[];
   /** Sentences about the file that do not prevent the import. */
   warnings: string[];
-  /** The number of keys that had a lease. They would become permanent. */
+  /** The number of keys that had a lease. */
   leased: number;
   /** The file may be the result of a mistake, which a warning names. An import that would overwrite a value fails. */
   isCreateOnly?: boolean;
@@ -210,10 +203,8 @@ export interface ImportCheck extends RoleVerdict {
   unjoined?: Uint8Array | undefined;
   /** Keys that the user may not read, so that it is unknown whether they exist. They are all forbidden. */
   unreadable?: number;
-  /** Overwritten keys that lose their leases. */
-  detached?: number;
-  /** Keys that have a lease in the file, and that keep their lease in the cluster. */
-  stillLeased?: number;
+  /** Keys that are written only with `includesLeased`. Without it, they are in no other count. */
+  leased?: number;
   /** How many of the written values are Kubernetes objects that are marked for deletion. */
   terminating?: number;
   /** How many of the written values are encrypted, so that a mark for deletion would not be seen. */

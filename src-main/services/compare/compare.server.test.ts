@@ -84,7 +84,7 @@ describe('a comparison', () => {
       to: 'right',
       selection,
       kinds: filter.kinds,
-      skipsLeased: false,
+      includesLeased: true,
       ...more,
     });
 
@@ -279,10 +279,10 @@ describe('a comparison', () => {
     ]);
     expect(JSON.stringify(rows)).toContain('password: ');
     expect(JSON.stringify(rows)).not.toMatch(/b2xk|bmV3/);
-    expect((await client.call('compare.preview', { id, selection, limit: 0 })).right.leased).toBe(
-      1,
-    );
-    await apply(ids.one, id, { skipsLeased: true });
+    expect(
+      (await client.call('compare.preview', { id, selection, limit: 0, to: 'right' })).right.leased,
+    ).toBe(1);
+    await apply(ids.one, id, { includesLeased: false });
     expect(await stored(one, '/h/')).toEqual({
       '/h/gone': '1',
       '/h/lock': '',

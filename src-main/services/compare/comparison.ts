@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { type WrittenLease, writtenLease } from '#common/leases/written-lease.ts';
 import { MAX_CHEAP_SUMMARY_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import type {
   CompareEntry,
@@ -22,13 +23,13 @@ import type {
 import type { StreamParsed } from '#contract/streams.ts';
 import { compareMessage } from '#messages/compare.ts';
 import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
-import { copyChange, keepsLeaseOf } from '../keys/bulk/copy-plan.ts';
+import { copyChange } from '../keys/bulk/copy-plan.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
+import { UsableLeases } from '../keys/usable-leases.ts';
 import { failure } from '../shared/errors.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import {
   Differences,
-  isLeased,
   otherSide,
   type StoredDifference,
   type StoredVersion,
@@ -45,13 +46,12 @@ export interface ComparedSide extends CompareSide {
   values: ValueDecoder;
   /** The name of the cluster. */
   name: string;
-  /** If the side is a snapshot, the likely ID of the cluster that it was taken of. */
-  snapshotOf?: string | undefined;
+  isSnapshot?: boolean;
 }
 
 type Applied = Pick<
   StreamParsed<'compare.apply'>,
-  'to' | 'selection' | 'kinds' | 'skipsLeased' | 'skipsTerminating' | 'keepsLeases'
+  'to' | 'selection' | 'kinds' | 'includesLeased' | 'skipsTerminating'
 >;
 
 export class Comparison {
@@ -60,7 +60,8 @@ export class Comparison {
   readonly #extent: Extent;
   readonly #closed = new AbortController();
   #result: { differences: Differences; positions: Record<SideName, StorePosition> } | null = null;
-  #ownPast: SideName | undefined;
+  /** The leases that the keys of a snapshot or an earlier revision can get back on the other side, which is current. */
+  #liveLeases: UsableLeases | undefined;
   /** The rows for the most recent filter. */
   #listed: { filter: string; rows: Promise<GroupedRows>; controller: AbortController } | null =
     null;
@@ -133,7 +134,10 @@ export class Comparison {
     skipsTerminating = false,
   ): Promise<ComparePreview> {
     const either = AbortSignal.any([signal, this.#closed.signal]);
-    return this.#finished.differences.preview(selection, limit, either, to, skipsTerminating);
+    const needsConsent = (difference: StoredDifference, side: SideName) =>
+      this.#leaseOf(difference, side).needsConsent;
+    const { differences } = this.#finished;
+    return differences.preview(selection, limit, either, to, skipsTerminating, needsConsent);
   }
 
   /** Returns the revision at which a side was read. Throws FailedPrecondition if its cluster was replaced since. */
@@ -148,12 +152,12 @@ export class Comparison {
 
   /** Yields the writes that make side `to` equal to the other. Each requires its key to be as it was compared. */
   async *changes(applied: Applied): AsyncGenerator<BulkChange> {
-    const { to, selection, kinds, skipsLeased, keepsLeases = this.#isHistory } = applied;
+    const { to, selection, kinds, includesLeased } = applied;
     const { differences, positions } = this.#finished;
-    const choice = { keepsLeases, isOwnPast: this.#ownPast === otherSide(to) };
     for await (const block of differences.selected(selection, this.#closed.signal)) {
       for (const difference of block) {
-        if (!kinds.includes(kindOf(difference)) || (skipsLeased && isLeased(difference))) continue;
+        const { lease, needsConsent } = this.#leaseOf(difference, to);
+        if (!kinds.includes(kindOf(difference)) || (needsConsent && !includesLeased)) continue;
         const [source, target] = [difference[otherSide(to)], difference[to]];
         const key = differences.keyOf(to, difference.name);
         const present = target && { ...target, value: await differences.valueOf(target) };
@@ -161,8 +165,7 @@ export class Comparison {
           const value = await differences.valueOf(source);
           if (applied.skipsTerminating && differences.markOf(difference, value) === 'marked')
             continue;
-          const rules = { keepsLeases: keepsLeaseOf({ isLeased: source.lease !== 0n }, choice) };
-          yield copyChange({ key, value }, present, positions[to].revision, rules);
+          yield copyChange({ key, value, lease }, present, positions[to].revision);
         } else if (present !== null) {
           const { value, lease, modRevision } = present;
           yield { key, expectModRevision: modRevision, put: null, old: { value, lease } };
@@ -185,6 +188,23 @@ export class Comparison {
     this.#dropListed();
     this.#result?.differences.close().catch(() => {});
     this.#result = null;
+  }
+
+  #leaseOf(difference: StoredDifference, to: SideName): WrittenLease<bigint> {
+    const [source, currentLease] = [difference[otherSide(to)], difference[to]?.lease ?? 0n];
+    // Deleting a key that has a lease could release another client's lock.
+    if (source === null) return { lease: 0n, needsConsent: currentLease !== 0n };
+    const { lease } = source;
+    const isLive = this.#liveLeases && (lease === currentLease || this.#liveLeases.has(lease));
+    return writtenLease({ hadLease: lease !== 0n, liveLease: isLive ? lease : 0n, currentLease });
+  }
+
+  /** Returns the side that is a snapshot or an earlier revision, if the other side has the current keys of those names. */
+  get #pastSide(): SideName | undefined {
+    const { left, right } = this.sides;
+    const isPast = ({ isSnapshot, revision }: ComparedSide) => isSnapshot === true || revision > 0;
+    if (!equalBytes(left.prefix, right.prefix) || isPast(left) === isPast(right)) return undefined;
+    return isPast(left) ? 'left' : 'right';
   }
 
   /** Both sides are the same keys, so applying one to the other is a revert. */
@@ -221,17 +241,22 @@ export class Comparison {
         id: this.id,
         revisions,
         isSameStore,
-        ...(this.#ownPast && { ownPast: this.#ownPast }),
         ...totals,
         counts: { ...counts },
         isDone,
       });
+    const past = this.#pastSide;
+    const leases = past && new UsableLeases(this.sides[otherSide(past)].etcd);
     const differences = await Differences.open(this.sides);
     try {
       const isUnchanged = plan.isHistory && revisions.left === revisions.right;
       const batches = isUnchanged ? [] : scanDifferences(plan, signal);
       for await (const { differences: found, ...soFar } of batches) {
         await differences.add(found);
+        if (past !== undefined) {
+          const unleased = found.filter((one) => !one[otherSide(past)]?.lease);
+          await leases?.read(unleased.map((one) => one[past]?.lease ?? 0n));
+        }
         for (const difference of found) counts[kindOf(difference)] += 1;
         totals = soFar;
         send(false);
@@ -243,26 +268,8 @@ export class Comparison {
       throw error;
     }
     this.#result = { differences, positions };
-    this.#ownPast = this.#findOwnPast(plan, positions);
+    this.#liveLeases = leases;
     send(true);
-  }
-
-  /**
-   * Returns the side that is a snapshot or an earlier revision of the other, by the same evidence as `keys copy`. A
-   * snapshot reveals its cluster's ID only until a member is replaced, so a lease that both sides have counts too.
-   */
-  #findOwnPast(
-    { left, right }: ScanPlan,
-    positions: Record<SideName, StorePosition>,
-  ): SideName | undefined {
-    if (!equalBytes(left.prefix, right.prefix)) return undefined;
-    const sharesLease = [...left.leases].some((lease) => right.leases.has(lease));
-    return (['left', 'right'] as const).find((side) => {
-      const { snapshotOf, revision } = this.sides[side];
-      if (snapshotOf === undefined && revision === 0) return false;
-      const etcdId = snapshotOf ?? positions[side].etcdId;
-      return sharesLease || etcdId === positions[otherSide(side)].etcdId;
-    });
   }
 
   #grouped(filter: CompareFilter, earlier: SelectionStep[]): Promise<GroupedRows> {
@@ -299,7 +306,7 @@ export function comparisonClosed(): Error {
 
 function pinned({ etcd, name, prefix, revision }: ComparedSide, now: StorePosition): ScanSide {
   if (revision <= now.revision) {
-    return { etcd, name, prefix, revision: revision || now.revision, leases: new Set() };
+    return { etcd, name, prefix, revision: revision || now.revision };
   }
   const message = compareMessage('futureRevision', { name, revision, newest: now.revision });
   throw failure('InvalidArgument', message);

@@ -44,10 +44,6 @@ export function otherSide(side: SideName): SideName {
   return side === 'left' ? 'right' : 'left';
 }
 
-export function isLeased({ left, right }: StoredDifference): boolean {
-  return Boolean(left?.lease || right?.lease);
-}
-
 export class Differences {
   readonly #list: SpooledList<StoredDifference>;
   readonly #values: Spool;
@@ -202,6 +198,7 @@ export class Differences {
     signal: AbortSignal,
     to?: SideName,
     skipsTerminating = false,
+    needsConsent?: (difference: StoredDifference, to: SideName) => boolean,
   ): Promise<ComparePreview> {
     const none = () => ({ keys: 0, leased: 0, sample: [] });
     const preview: ComparePreview = { left: none(), right: none(), changed: none() };
@@ -216,9 +213,10 @@ export class Differences {
           continue;
         }
         tally.keys += 1;
-        if (isLeased(difference)) tally.leased += 1;
+        const isLeased = Boolean(to && needsConsent?.(difference, to));
+        if (isLeased) tally.leased += 1;
         if (tally.sample.length >= limit) continue;
-        const named = { name: Buffer.from(difference.name), isLeased: isLeased(difference) };
+        const named = { name: Buffer.from(difference.name), isLeased };
         tally.sample.push(to ? { ...named, summary: await this.summaryOf(difference, to) } : named);
       }
     }

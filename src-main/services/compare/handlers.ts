@@ -7,7 +7,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import type { KeyStore } from '#remote/stores/key-store.ts';
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { rangesOf, scopeRows } from '../keys/bulk/bulk-plan.ts';
-import { type KeyReader, readerOf } from '../keys/stale-reads.ts';
+import { readerOf } from '../keys/stale-reads.ts';
 import type { StoreKeys } from '../keys/store-keys.ts';
 import { markPartial } from '../keys/unreadable-keys.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
@@ -43,8 +43,8 @@ export function compareHandlers(
   const sideOf = (side: CompareSide): ComparedSide => {
     const of = connection(side);
     if ('storeKeys' in of && side.revision > 0) throw of.unsupported();
-    const snapshotOf = of.description.snapshot?.likelyClusterId;
-    return { ...side, snapshotOf, etcd: comparedKeys(of), values: of.values, name: of.name };
+    const isSnapshot = of.description.snapshot !== undefined;
+    return { ...side, isSnapshot, etcd: readerOf(of, true), values: of.values, name: of.name };
   };
   return {
     calls: {
@@ -118,10 +118,6 @@ export function compareHandlers(
   };
 }
 
-function comparedKeys(source: Compared): KeyReader {
-  return 'storeKeys' in source ? source.storeKeys.reader(true) : readerOf(source);
-}
-
 /** Throws FailedPrecondition if a key that the source seems to lack may exist. */
 async function requireAbsent(
   source: Compared,
@@ -154,7 +150,7 @@ async function* rowsOf(
   const options = { revision, keysOnly: false };
   const ranges = rangesOf(input.scope);
   try {
-    for await (const page of scopeRows(comparedKeys(cluster), input.scope, options, signal)) {
+    for await (const page of scopeRows(readerOf(cluster, true), input.scope, options, signal)) {
       revision = page.revision;
       const rows = page.rows.map(({ key, value, modRevision, lease }) => ({
         key,

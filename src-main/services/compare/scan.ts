@@ -30,8 +30,6 @@ export interface ScanSide {
   prefix: Uint8Array;
   /** Above 0. */
   revision: number;
-  /** The scan adds the leases of this side's keys, including the keys that are equal. */
-  leases: Set<bigint>;
 }
 
 export type Extent = Pick<StreamParsed<'compare.run'>, 'isKey' | 'within'>;
@@ -60,7 +58,7 @@ export async function* scanDifferences(
   const { isHistory, isSameStore } = plan;
   const scan = (side: ScanSide) => ({
     prefix: side.prefix,
-    pages: readAhead(notingLeases(pagesOf(side, plan, signal), side.leases)),
+    pages: readAhead(pagesOf(side, plan, signal)),
   });
   const scans = { left: scan(plan.left), right: scan(plan.right) };
   if (!isHistory) return yield* mergeScans(scans, { isSame: isSameValue, isSameStore });
@@ -80,16 +78,6 @@ export async function* scanDifferences(
     );
     rewritten += found.length - differences.length;
     yield { ...batch, differences, same: batch.same + rewritten };
-  }
-}
-
-async function* notingLeases<Page extends Pick<ScanPage, 'rows'>>(
-  pages: AsyncIterable<Page>,
-  leases: Set<bigint>,
-): AsyncGenerator<Page, undefined> {
-  for await (const page of pages) {
-    for (const { lease } of page.rows) if (lease !== 0n) leases.add(lease);
-    yield page;
   }
 }
 

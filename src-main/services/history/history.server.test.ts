@@ -156,13 +156,13 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     }
   });
 
-  it('restores a key that had a lease only on request', async () => {
+  it('restores a key whose lease has ended only on request', async () => {
     const { id } = await client.call('leases.grant', { clusterId, ttl: 600 });
     const deletion = (await putTogether(['/lock'], 'held', BigInt(`0x${id}`))) + 1;
-    await etcd.delete('/lock');
+    await client.call('leases.revoke', { clusterId, ids: [id] });
     expect(await preview(deletion)).toMatchObject({ restores: 0, leased: 1 });
     await (await preview(deletion, below(''), true)).run();
-    expect((await etcd.get('/lock')).kvs).toMatchObject([{ lease: BigInt(`0x${id}`) }]);
+    expect((await etcd.get('/lock')).kvs).toMatchObject([{ lease: 0n }]);
   });
 
   it('pages backwards without gaps or repeats', async () => {

@@ -1,4 +1,5 @@
 /** Decides what reverting some changes of one key, newest first, makes of that key. */
+import { writtenLease } from '#common/leases/written-lease.ts';
 import type { RevertVerdict } from '#contract/history/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
@@ -18,21 +19,13 @@ export interface RevertRules {
 }
 
 interface RevertedChange extends Versions {
-  /** The lease of `before` can be attached, or there was none. It is known only if `mayRestoreLease`. */
+  /** The lease of `before` can be attached, or there was none. */
   hasLiveLease: boolean;
-}
-
-export function mayRestoreLease(
-  { before, after }: Pick<Versions, 'before' | 'after'>,
-  { includesLeased }: Omit<RevertRules, 'isTerminating'>,
-): boolean {
-  if (before === null) return false;
-  return after === null ? includesLeased : before.lease !== after.lease;
 }
 
 export class KeyRevert {
   readonly key: Buffer;
-  /** Some of its changes concern a lease, and are reverted only with `includesLeased`. */
+  /** Some of its changes are reverted only with `includesLeased`. */
   isLeased = false;
   /** It had a lease, and is restored without one. */
   losesLease = false;
@@ -67,7 +60,7 @@ export class KeyRevert {
     if (hasPreviousValue && !restoresLease) this.#obstacle = null;
     else if (hasChangedAgain && !this.#rules.isForced) this.#obstacle ??= 'skipped';
     else if (before !== null && this.#rules.isTerminating(before)) this.#obstacle ??= 'terminating';
-    else this.#revert(before, revision, state === null ? hasLiveLease : restoresLease);
+    else this.#revert({ before, revision, hasLiveLease }, restoresLease);
   }
 
   get verdict(): RevertVerdict {
@@ -92,17 +85,32 @@ export class KeyRevert {
     const [{ key, verdict }, state, present] = [this, this.#state, this.#present];
     if (verdict === 'restore' && state !== null) {
       const { value, lease } = state;
-      const keepsLeases = lease === present?.lease;
-      return copyChange({ key, value, lease }, present, checkedAt, { keepsLeases });
+      return copyChange({ key, value, lease }, present, checkedAt);
     }
     if (verdict !== 'delete' || present === null) return null;
     const { value, lease, modRevision } = present;
     return { key, expectModRevision: modRevision, put: null, old: { value, lease } };
   }
 
-  #revert(before: KeyValue | null, revision: number, restoresLease: boolean): void {
+  /** With `restoresLease`, the reverted change has set the key's current lease, so that lease does not stay. */
+  #revert(
+    { before, revision, hasLiveLease }: Omit<RevertedChange, 'after'>,
+    restoresLease: boolean,
+  ): void {
     const state = this.#state;
-    const isLeased = Boolean(before?.lease || state?.lease);
+    // A lease that a later change has removed or replaced does not return.
+    const canReturn = state === null || restoresLease || state.lease === before?.lease;
+    const { lease, needsConsent } = writtenLease({
+      hadLease: Boolean(before?.lease),
+      liveLease: before && hasLiveLease && canReturn ? before.lease : 0n,
+      currentLease: before && state && !restoresLease ? state.lease : 0n,
+    });
+    // Deleting a key or taking it from its lease could release another client's lock.
+    const leavesLease = Boolean(state?.lease) && state?.lease !== lease;
+    // Whoever overwrites one key has agreed to everything but making it permanent.
+    const isLeased = this.#rules.isForced
+      ? before !== null && lease === 0n && (needsConsent || leavesLease)
+      : needsConsent || leavesLease;
     this.isLeased ||= isLeased;
     if (isLeased && !this.#rules.includesLeased) {
       this.#obstacle ??= 'leased';
@@ -110,7 +118,7 @@ export class KeyRevert {
     }
     this.#state = before && {
       value: before.value,
-      lease: restoresLease ? before.lease : (state?.lease ?? 0n),
+      lease,
       // A restored key counts as the deleted one, so that its creation can be reverted too.
       createRevision: (state ?? before).createRevision,
     };

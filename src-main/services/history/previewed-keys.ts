@@ -3,11 +3,11 @@ import { summaryOf } from '#common/values/summary.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { RevertedKey, RevertVerdict } from '#contract/history/history.ts';
 import { historyMessage } from '#messages/history.ts';
+import type { UsableLeases } from '../keys/usable-leases.ts';
 import { failure } from '../shared/errors.ts';
 import { mapInParallel } from '../shared/parallel.ts';
 import type { HistorySource } from './events.ts';
 import type { LaterDeletions } from './later-deletions.ts';
-import type { UsableLeases } from './usable-leases.ts';
 import type { ChangedKey } from './versions.ts';
 
 /** Frees the keys of a preview, which stay listed after its run. A later run reads the history again. */

@@ -170,7 +170,7 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
       revisions.push(await revisionOf(etcd.delete(`/services/${name}`)));
     }
     scene.ctl('lease', 'revoke', leases.gone ?? '');
-    expect((await preview(revisions)).check).toMatchObject({ restores: 0, leased: 3 });
+    expect((await preview(revisions)).check).toMatchObject({ restores: 2, leased: 1 });
     const rules = { includesLeased: true };
     const { check, run } = await preview(revisions, rules);
     expect(check).toMatchObject({ restores: 3, permanent: 1 });

@@ -11,17 +11,17 @@ import type { KeyValue } from '#proto/etcd/kv.ts';
 import { locate } from '../compare/scan.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
+import { UsableLeases } from '../keys/usable-leases.ts';
 import { failure } from '../shared/errors.ts';
 import { encodeRecord } from '../shared/record-format.ts';
 import type { ClusterAccess } from '../users/access.ts';
 import { RoleCheck } from '../users/role-check.ts';
 import { findChangedKeys, findNetChanges, findSelectedKeys } from './changed-keys.ts';
 import { previousUnknown } from './entry.ts';
-import { KeyRevert, mayRestoreLease } from './key-revert.ts';
+import { KeyRevert } from './key-revert.ts';
 import { LaterDeletions, type RevertSource } from './later-deletions.ts';
 import { listedRanges } from './listed-ranges.ts';
 import type { PlannedKey, PreviewedKeys, RevertPlan } from './previewed-keys.ts';
-import { UsableLeases } from './usable-leases.ts';
 import { type ChangedKey, LOOKUP_KEYS, readAt, readVersions, type Versions } from './versions.ts';
 
 type Revert = StreamParsed<'history.revertCheck'> & { checkedAt: number };
@@ -81,7 +81,7 @@ export async function* checkRevert(
     const change = reverted.toChange(checkedAt);
     keys.push({ key, revision, losesLease, verdict, ifOverwritten: forced && verdictOf(forced) });
     if (forced !== null) counts.changedAgain += 1;
-    if (reverted.isLeased && reverted !== forced) counts.leased += 1;
+    if (reverted.isLeased) counts.leased += 1;
     if (verdict !== 'restore' && verdict !== 'delete' && verdict !== 'leased') counts[verdict] += 1;
     if (change === null || (verdict === 'unwritable' && input.skipsUnwritable)) continue;
     if (reverted.valueRevision >= (netSince.get(nameOf(key)) ?? Number.POSITIVE_INFINITY)) {
@@ -194,7 +194,7 @@ async function* revertKeys(
     revert.skipsTerminating === true && deletionMarkOf(source.values.decrypt(version)) === 'marked';
   const rules = { ...revert, isTerminating };
   const lookup = new KeyLookup(source.etcd, { keysOnly: false });
-  const forcedRules = { ...rules, isForced: true, includesLeased: true };
+  const forcedRules = { ...rules, isForced: true };
   const overwritten = new Set(revert.overwrites?.map(nameOf));
   let isUnchecked = false;
   const choose = ([kept, forced]: [KeyRevert, KeyRevert]): KeyPlan =>
@@ -208,8 +208,11 @@ async function* revertKeys(
       readVersions(lookup, some, signal),
       readAt(lookup, some, revert.checkedAt, revert.revision, signal),
     ]);
-    const restorable = versions.filter((one) => mayRestoreLease(one, revert));
-    await leases.read(restorable.map(({ before }) => before?.lease ?? 0n));
+    // The lease that a key has at present is alive, so it needs no request.
+    const toCheck = versions.map(({ before }, i) =>
+      before === null || before.lease === presents[i]?.lease ? 0n : before.lease,
+    );
+    await leases.read(toCheck);
     for (const [i, { key, revision }] of some.entries()) {
       const one = versions[i] as Versions;
       if (!current?.[0].key.equals(key)) {
@@ -224,7 +227,7 @@ async function* revertKeys(
           new KeyRevert(copy, present, forcedRules),
         ];
       }
-      const hasLiveLease = mayRestoreLease(one, revert) && leases.has(one.before?.lease ?? 0n);
+      const hasLiveLease = one.before !== null && leases.has(toCheck[i] ?? 0n);
       for (const way of current) way.add({ ...one, hasLiveLease });
     }
   }

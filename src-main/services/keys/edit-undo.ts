@@ -1,11 +1,10 @@
 /** Decides whether an edit can be undone. */
 
 import { CodedError } from '#base/errors.ts';
-import { isLockKey } from '#common/leases/lock-keys.ts';
+import { writtenLease } from '#common/leases/written-lease.ts';
 import { editsMessage } from '#messages/edits.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
-import { leaseToHex } from '../shared/ids.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
 
 export interface RecordedEdit {
@@ -22,19 +21,15 @@ export interface RecordedEdit {
   lease?: bigint;
 }
 
-export interface UndoPlan {
-  /** The key's former lease has expired, so it is restored without one. */
-  dropsLease?: boolean | undefined;
-}
-
 /**
- * Throws Conflict if the key has changed since. The undo's transaction would skip such a key too, but it would use up
- * the undo, and the user may want to try again after undoing the later edit.
+ * Throws Conflict if the key has changed since, and FailedPrecondition if its former lease has ended. The undo's
+ * transaction would skip such a key too, but it would use up the undo, and the user may want to try again after undoing
+ * the later edit.
  */
-export async function planUndo(
+export async function requireUndoable(
   etcd: Pick<EtcdConnection, 'range' | 'leaseTimeToLive'>,
   { key, revision, written, isValueEdit, formerLease, lease = 0n }: RecordedEdit,
-): Promise<UndoPlan> {
+): Promise<void> {
   const current = (await etcd.range({ key }, {})).kvs[0];
   const hint = editsMessage('undoLaterChange');
   if (current === undefined && written !== null) {
@@ -47,14 +42,13 @@ export async function planUndo(
     const nextStep = isValueEdit ? editsMessage('revertOwnEdit') : hint;
     throw failure('Conflict', editsMessage('changedLater'), nextStep);
   }
-  if (formerLease === 0n) return {};
+  if (formerLease === 0n) return;
   // An overdue lease is restored too, or else the key would outlive the other keys of that lease.
-  if (!(await hasEnded(etcd, formerLease))) return {};
-  // Without its lease, a lock would never be released.
-  if (isLockKey(key, leaseToHex(formerLease))) {
-    throw failure('FailedPrecondition', editsMessage('lockExpired'));
-  }
-  return { dropsLease: true };
+  const liveLease = (await hasEnded(etcd, formerLease)) ? 0n : formerLease;
+  // The undo also reverts a change of the lease, so the current lease does not stay.
+  if (!writtenLease({ hadLease: true, liveLease, currentLease: 0n }).needsConsent) return;
+  const message = editsMessage('leaseEnded', { key: key.toString() });
+  throw failure('FailedPrecondition', message, editsMessage('revertWithLeased'));
 }
 
 async function hasEnded(
@@ -64,21 +58,19 @@ async function hasEnded(
   return leaseTimeOf(await etcd.leaseTimeToLive(lease, false)) === null;
 }
 
-/** Plans the undo of keys that were saved together. If one has changed since, it throws and names that key. */
-export async function planUndoOfAll(
+/** Checks the undo of keys that were saved together. If one has changed since, it throws and names that key. */
+export async function requireAllUndoable(
   etcd: Pick<EtcdConnection, 'range' | 'leaseTimeToLive'>,
   edits: readonly RecordedEdit[],
-): Promise<({ key: Buffer } & UndoPlan)[]> {
-  const plans = [];
+): Promise<void> {
   for (const edit of edits) {
     try {
-      plans.push({ key: edit.key, ...(await planUndo(etcd, edit)) });
+      await requireUndoable(etcd, edit);
     } catch (error) {
       if (!(error instanceof CodedError) || error.code !== 'Conflict') throw error;
       throw blockedBy(edit.key, error.text, error.hintText);
     }
   }
-  return plans;
 }
 
 /** Returns the error for an undo that is rejected entirely because of one key. */

@@ -133,16 +133,13 @@ describe('undoing a change to one key', () => {
     expect((await list())[0]).toMatchObject({ kind: 'undo', isRedo: true, edit: { verb: 'save' } });
   });
 
-  it('restores a key without its expired lease, but never a lock', async () => {
+  it('does not restore a key whose lease has ended', async () => {
     const { ID } = await etcd.leaseGrant({ TTL: 600, ID: 0n });
-    const lock = `/lock/${ID.toString(16)}`;
     await putByOther('leased', 'v', ID);
-    await putByOther(lock, '', ID);
-    const [plain, ofLock] = [await remove('leased'), await remove(lock)];
+    const id = await remove('leased');
     await etcd.leaseRevoke(ID);
-    expect(await undo(plain)).toMatchObject({ changed: 1, isLeaseDropped: true });
-    expect(await read('leased')).toMatchObject({ lease: 0n });
-    await expect(undo(ofLock)).rejects.toMatchObject({ code: 'FailedPrecondition' });
+    await expect(undo(id)).rejects.toThrow('the lease of leased has ended');
+    expect(await textOf('leased')).toBeUndefined();
   });
 
   it('limits edits by number and size without displacing a bulk operation', async () => {

@@ -9,14 +9,16 @@ export type KeyReader = Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive'
 /** An etcd cluster, or a store whose keys are served in the same form. */
 export type KeySource =
   | { monitor: ClusterMonitor; etcd: EtcdConnection }
-  | { storeKeys: { reader(): KeyReader; readonly unreadableKeys: Buffer[] } };
+  | {
+      storeKeys: { reader(marksTransient: boolean): KeyReader; readonly unreadableKeys: Buffer[] };
+    };
 
 /**
  * Returns a reader that falls back to serializable, possibly stale reads while the cluster has no quorum. Other reads
- * fail then, which is when the user most needs to inspect and export the keys.
+ * fail then, which is when the user most needs to inspect and export the keys. See StoreKeys for `marksTransient`.
  */
-export function readerOf(cluster: KeySource): KeyReader {
-  if ('storeKeys' in cluster) return cluster.storeKeys.reader();
+export function readerOf(cluster: KeySource, marksTransient = false): KeyReader {
+  if ('storeKeys' in cluster) return cluster.storeKeys.reader(marksTransient);
   const { monitor, etcd } = cluster;
   return monitor.availability() === 'noQuorum' ? staleReader(etcd) : etcd;
 }

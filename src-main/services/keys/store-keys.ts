@@ -86,7 +86,7 @@ export class StoreKeys {
     return keys.find((_, i) => entries[i] !== 'missing');
   }
 
-  /** With `marksTransient`, ephemeral nodes and locked keys get a lease, so that a copy can leave them out. */
+  /** With `marksTransient`, ephemeral nodes and locked keys get a lease, so that a copy or an import leaves them out. */
   reader(marksTransient = false): KeyReader {
     const range: KeyReader['range'] = (request, options) =>
       this.#range(request, marksTransient, options?.signal ?? NEVER_ABORTED);

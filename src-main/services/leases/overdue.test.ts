@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { LeaseCheck } from '../keys/bulk/lease-check.ts';
-import { planUndo } from '../keys/edit-undo.ts';
+import { requireUndoable } from '../keys/edit-undo.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
 import { LeaseRegister } from './lease-register.ts';
 import { LeaseInspector } from './leases.ts';
@@ -33,7 +33,10 @@ it.each([
     written: null,
     formerLease: 7n,
   };
-  expect(await planUndo(etcd, deletion)).toEqual(isGone ? { dropsLease: true } : {});
+  const refusal = await requireUndoable(etcd, deletion).catch((error: unknown) => error);
+  expect(refusal).toEqual(
+    isGone ? expect.objectContaining({ code: 'FailedPrecondition' }) : undefined,
+  );
 
   const register = new LeaseRegister(etcd, new FakeClock(), () => false);
   await register.read(await register.reloadIds(), 'never');

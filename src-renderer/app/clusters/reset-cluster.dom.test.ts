@@ -45,7 +45,9 @@ test('the notes on a seed stay until they are closed', async () => {
   });
   await click('reset-do');
   await expect.poll(() => app.toasts.current?.kind).toBe('notice');
-  expect(app.toasts.current?.text).toMatch(/2 keys.*WINDOWS-1252.*tls.*commas.*1 key had a lease/);
+  expect(app.toasts.current?.text).toMatch(
+    /2 keys.*WINDOWS-1252.*tls.*commas.*1 key that had a lease/,
+  );
 });
 
 test('a reset that turns off authentication reports that until it is closed', async () => {

@@ -235,7 +235,6 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
             keys: [],
           },
           effects: { overwrite: true },
-          includesLeased: false,
         },
       });
       return submitted(dialog, 'apply-run');

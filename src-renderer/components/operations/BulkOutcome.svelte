@@ -49,7 +49,6 @@ const hasLeft = $derived(
 {#if progress.undoneUncertain}
   <Notice tone="warn">{w('undoneUncertain', { n: progress.undoneUncertain / writesPerKey })}</Notice>
 {/if}
-{#if progress.isLeaseDropped}<p>{w('leaseDropped')}</p>{/if}
 {#if left > 0}<p data-testid="bulk-left-over">{w('left', { n: left })}</p>{/if}
 {#if progress.uncertain > 0}
   <Notice tone="warn">

@@ -139,7 +139,7 @@ function renameWords(scope: BulkScope, action: BulkAction): KeysWord[] {
   const isSamePrefix =
     scope.kind === 'prefix' && scope.rangeEnd === undefined && equalBytes(scope.prefix, from);
   const overwrite = replace ? ['--overwrite'] : [];
-  const leases = action.kind === 'copy' && action.skipLeased ? ['--skip-leased'] : [];
+  const leases = action.kind === 'copy' && action.includesLeased ? ['--include-leased'] : [];
   return [...(isSamePrefix ? [] : ['--from', from]), '--to', to, ...overwrite, ...leases];
 }
 

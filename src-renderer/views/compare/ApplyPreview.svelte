@@ -33,13 +33,6 @@ const terminating = $derived(
 const maybeTerminating = $derived(
   (run.check?.[from].maybeTerminating ?? 0) + (run.check?.changed.maybeTerminating ?? 0),
 );
-const leaseHint = $derived.by(() => {
-  const { left, right } = result.sides;
-  const isRevert =
-    left.clusterId === right.clusterId && displayBytes(left.prefix) === displayBytes(right.prefix);
-  if (isRevert) return 'revertLeaseHint';
-  return result.progress?.ownPast === from ? 'restoreLeaseHint' : 'leaseHint';
-});
 const offered = $derived(
   ([from, 'changed', to] as const).flatMap((kind) => {
     const [effect, tally] = [run.effectOf(kind), run.check?.[kind]];
@@ -83,7 +76,7 @@ const sample = $derived(
       <Checkbox bind:checked={run.includesLeased} testid="apply-leased">
         {w(hasLeases ? 'includeLeased' : 'includeTransient', { n: run.leased })}
       </Checkbox>
-      <p class="hint sm faint">{w(hasLeases ? leaseHint : 'transientHint')}</p>
+      <p class="hint sm faint">{w(hasLeases ? 'leaseHint' : 'transientHint')}</p>
     </div>
   {/if}
   {#if sample.length > 0}

@@ -37,7 +37,6 @@ const choice: ApplyChoice = $derived({
   to: 'right',
   selection: new Marks({ isAll: true }).selection({ kinds: [...COMPARE_KINDS], text: '' }),
   effects: { create: true, overwrite: false },
-  includesLeased: request.isKey,
 });
 const options = $derived(
   clusters

@@ -14,7 +14,6 @@ export interface ApplyChoice {
   selection: CompareSelection;
   /** The effects that are offered, and whether each is ticked at first. */
   effects: Partial<Record<Effect, boolean>>;
-  includesLeased: boolean;
   skipsTerminating?: true | undefined;
 }
 
@@ -34,7 +33,6 @@ export class ApplyRun extends CallCheckedRun<ComparePreview> {
     const { to, selection, skipsTerminating } = choice;
     this.#target = { id, clusterId, to, selection, skipsTerminating };
     this.effects = choice.effects;
-    this.includesLeased = choice.includesLeased;
     this.startCheck();
   }
 
@@ -74,8 +72,8 @@ export class ApplyRun extends CallCheckedRun<ComparePreview> {
   }
 
   protected openRun(_revision: number, handlers: Handlers<BulkProgress>): void {
-    const { kinds } = this;
-    const input = { ...this.#target, kinds, skipsLeased: !this.includesLeased, stays: true };
+    const { kinds, includesLeased } = this;
+    const input = { ...this.#target, kinds, includesLeased, stays: true };
     this.task.run(this.client, 'compare.apply', input, handlers);
   }
 }

@@ -134,7 +134,7 @@ function startApply({ to }: Direction, entry?: CompareEntry): void {
         overwrite: true,
         ...(source?.unreadable ? {} : { delete: isPicked }),
       };
-  choice = { to, selection: one ?? result.selection, effects, includesLeased: entry !== undefined };
+  choice = { to, selection: one ?? result.selection, effects };
 }
 
 function closeDialog(hasWritten: boolean): void {

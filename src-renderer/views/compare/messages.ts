@@ -134,11 +134,7 @@ const en = {
     one: 'Include {n} key that has a lease',
     other: 'Include {n} keys that have a lease',
   },
-  leaseHint: 'The written keys have no lease and never expire. An overwritten key loses its lease.',
-  restoreLeaseHint:
-    'An overwritten key keeps its lease if it has one on both sides. The other written keys never expire.',
-  revertLeaseHint:
-    'A created key gets no lease and never expires. An overwritten key keeps its own lease.',
+  leaseHint: 'A created key never expires, and an overwritten key keeps its own lease.',
   nothingToDo: 'There is nothing to write.',
   will_create: 'will be created',
   will_overwrite: 'will be overwritten',
@@ -287,9 +283,7 @@ export const compareMessages: Messages<typeof en> = {
     overwrite: '覆盖 {n} 个值不同的键',
     delete: '删除来源中不存在的 {n} 个键',
     includeLeased: '包含 {n} 个带租约的键',
-    leaseHint: '写入的键没有租约，永不过期。被覆盖的键将失去其租约。',
-    restoreLeaseHint: '两侧都有租约的键在被覆盖后保留其租约。其他写入的键永不过期。',
-    revertLeaseHint: '新建的键没有租约，永不过期。被覆盖的键保留其原有租约。',
+    leaseHint: '新建的键永不过期，被覆盖的键保留其原有租约。',
     nothingToDo: '没有要写入的内容。',
     will_create: '将被创建',
     will_overwrite: '将被覆盖',

@@ -234,7 +234,7 @@ const en = {
     other: '{n} more keys may have been written, and are checked first.',
   },
   includeLeased: { one: 'Include {n} key with a lease', other: 'Include {n} keys with a lease' },
-  leaseHint: 'A key gets its previous lease back if that still exists.',
+  leaseHint: 'These keys would be deleted, lose their lease, or not get their previous lease back.',
   neverExpires: 'never expires',
   permanent: {
     one: '{n} key will never expire, because its lease is gone or your role may not use it.',
@@ -429,7 +429,7 @@ const zh: Translation<typeof en> = {
   same: '{n} 个键已是之前的值。',
   uncertain: '另有 {n} 个键可能已被写入，将先行检查。',
   includeLeased: '包括 {n} 个带租约的键',
-  leaseHint: '如果原租约仍然存在，键会重新绑定该租约。',
+  leaseHint: '这些键将被删除、失去租约，或无法重新绑定原租约。',
   neverExpires: '永不过期',
   permanent: '{n} 个键将永不过期，因为其租约已不存在，或你的角色无权使用该租约。',
   safety: '预览之后发生变更的键将被跳过。完成后可以撤销。',

@@ -267,7 +267,7 @@ it('prints the number of keys and the notes of an import for a seed', inFull, as
   expect(await notes('run --seed one.db -- true')).toBe('The seed has 1 key.\n');
   const reset = (file: string) => notes(`clusters reset shop --seed ${file} --yes`);
   expect(await reset('one.db')).toMatch(/^The seed has 1 key\.\n/);
-  expect(await reset('leader.jsonl')).toContain('1 key had a lease and will not expire');
+  expect(await reset('leader.jsonl')).toContain('Skipped 1 key that had a lease');
   expect(await reset('empty.yaml')).toContain('Warning: the file contains no keys');
 });
 

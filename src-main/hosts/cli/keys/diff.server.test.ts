@@ -41,7 +41,7 @@ describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
       to: { key: '/app/b', size: 3, leased: false },
     });
     const dry = await across('copy', '--prefix', '/app/', '--dry-run', '--json');
-    expect(JSON.parse(dry.stdout)).toMatchObject({ changes: 2, occupied: 1, onLease: 1 });
+    expect(JSON.parse(dry.stdout)).toMatchObject({ changes: 1, occupied: 1, leased: 1 });
 
     const copied = await across('copy', '--prefix', '/app/', '--overwrite', '--skip-leased');
     expect(copied).toMatchObject({ code: 0, stdout: '2 keys copied\n' });

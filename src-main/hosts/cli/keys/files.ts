@@ -5,7 +5,6 @@ import { temporaryFile } from '#base/fs/temporary-file.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import {
   type ImportCheck,
-  type ImportedFile,
   type ImportQuestion,
   type ImportSample,
   MAX_IMPORT_CHOICES,
@@ -20,7 +19,7 @@ import { cutItems } from '../output/terminal.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { forbiddenJson, reportDenial, requirePermitted } from './bulk/denied-plan.ts';
 import { countKeys, type OperationPlan, runOperation } from './bulk/operation.ts';
-import { listsAllKeys, moreKeys } from './bulk/plan-report.ts';
+import { failingLeftOut, LEFT_OUT_NOTE, listsAllKeys, moreKeys } from './bulk/plan-report.ts';
 import { StatusLine } from './bulk/status-line.ts';
 import { summaryText } from './changes/lines.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
@@ -37,7 +36,7 @@ export interface ImportFlags extends ClusterFlags, ScopeFlags {
   /** A prefix for every key. */
   to?: string;
   encoding?: ImportEncoding;
-  skipLeased?: true;
+  includeLeased?: true;
   skipErrors?: true;
   overwrite?: true;
   except?: string[];
@@ -98,26 +97,28 @@ async function importStaged(
   const { overwrite = false, skipErrors = false } = flags;
   const except = (flags.except ?? []).map((word) => parseArgument(word, flags));
   const prefix = parseArgument(flags.to ?? '', flags);
-  const { encoding, skipLeased } = flags;
+  const { encoding, includeLeased: includesLeased } = flags;
   const listsAll = listsAllKeys(flags);
   const check = await checked(
     target,
-    { id, overwrite, except, prefix, encoding, skipLeased, listsAll },
+    { id, overwrite, except, prefix, encoding, includesLeased, listsAll },
     output,
   );
   if (check.file?.question) throw ask(check.file.question, output);
   if (check.file?.needsEncoding) throw askForEncoding(check);
-  const isEmpty = check.total === 0 && !check.file?.leased;
+  const isEmpty = check.total === 0;
   if (isEmpty && check.faultCount > 0) throw noValidKeys(check);
   if (isEmpty) output.err('Warning: the input contains no keys.\n');
   else if (check.file !== null) {
-    const notes = notesOn(check.file, leaseNote(check.file, flags));
+    const notes = notesOn(check.file);
     output.err(`${[describeFormat(check.file), ...notes].join('\n')}\n`);
   }
   if (check.faultCount > 0) {
     if (!skipErrors) throw invalidFile(check);
     output.err(`Skipped: ${errorsOf(check)}\n`);
   }
+  const leftOut = includesLeased ? 0 : check.leased;
+  if (leftOut) output.err(`${LEFT_OUT_NOTE.replace('%', countKeys(leftOut))}\n`);
   const results = [check.unjoined, ...check.sample.map(({ key }) => key)];
   warnOfTerminating(check, output);
   checkJoin({ from: new Uint8Array(), to: prefix }, results, flags, output);
@@ -139,7 +140,15 @@ async function importStaged(
   }
   requirePermitted(check);
   const { revision, adds, changes } = check;
-  const input = { clusterId: target.clusterId, id, overwrite, except, revision, skipErrors };
+  const input = {
+    clusterId: target.clusterId,
+    id,
+    overwrite,
+    except,
+    revision,
+    skipErrors,
+    includesLeased,
+  };
   // Without --overwrite, the keys in `except` are the ones that are overwritten.
   const chosen = overwrite ? 0 : except.length;
   const skipped = Math.max(0, check.kept - chosen);
@@ -151,7 +160,7 @@ async function importStaged(
     total: adds + changes + chosen,
     places: 1,
     done: 'written',
-    skipped,
+    skipped: skipped + failingLeftOut(leftOut, adds + changes + chosen + check.same),
   };
   return runOperation(target, 'keys.importRun', { ...input, fileName }, plan, flags, output);
 }
@@ -187,12 +196,6 @@ function askForEncoding(check: ImportCheck): UsageError {
   );
 }
 
-function leaseNote({ leased }: ImportedFile, { skipLeased }: ImportFlags): string {
-  return skipLeased
-    ? `Skipped ${countKeys(leased)} that had a lease.`
-    : `Warning: ${countKeys(leased)} had a lease and will not expire here. Add --skip-leased to leave such keys out.`;
-}
-
 async function checked(
   { client, clusterId }: Target,
   input: {
@@ -201,7 +204,7 @@ async function checked(
     except: Uint8Array[];
     prefix: Uint8Array;
     encoding: ImportEncoding | undefined;
-    skipLeased: true | undefined;
+    includesLeased: true | undefined;
     listsAll: boolean;
   },
   output: Output,
@@ -268,11 +271,10 @@ function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): 
     const text = summary ? summaryText(summary) : '';
     return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, escaping)}: ${text}\n`;
   });
-  const total = adds + changes + kept + same + unreadable;
   const more = moreKeys(adds + changes + kept, keys.length);
   // The revision is 0 if no key was read.
   const when = revision === 0 ? '' : `, as of revision ${revision}`;
-  return `${countKeys(total)} in the file${when}\n${lines.join('')}${keys.join('')}${more}`;
+  return `${countKeys(check.total)} in the file${when}\n${lines.join('')}${keys.join('')}${more}`;
 }
 
 function planJson(check: ImportCheck) {

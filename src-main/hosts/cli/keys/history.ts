@@ -4,6 +4,7 @@ import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { readDeletedLeases, toLeaseFields } from '#common/leases/deleted-leases.ts';
+import { writtenLease } from '#common/leases/written-lease.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
 import type { CallOutput } from '#contract/calls.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
@@ -168,6 +169,7 @@ export interface RestoreFlags extends ClusterFlags, EscapeOptions {
   json?: true;
   dryRun?: true;
   rev?: number;
+  includeLeased?: true;
 }
 
 /** Restores the value that a key had at a revision, by default the one before its deletion. */
@@ -181,6 +183,23 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
     const was = await client.call('keys.get', version);
     if (was === null) throw noSuchKey([key], { ...flags, rev });
     const isSame = now !== null && equalBytes(now.value, was.value);
+    const isLive =
+      was.lease !== null &&
+      (await client.call('leases.ttl', { clusterId, id: was.lease })) !== null;
+    const { lease, needsConsent } = writtenLease({
+      hadLease: was.lease !== null,
+      liveLease: isLive ? was.lease : null,
+      currentLease: now?.lease ?? null,
+    });
+    if (needsConsent && !isSame && !flags.includeLeased) {
+      const outcome =
+        lease === null ? 'the key will never expire' : 'the key keeps its current lease';
+      throw new CodedError<ContractErrorCode>(
+        'FailedPrecondition',
+        `${formatBytes(key, flags)} cannot get back the lease that it had at revision ${rev}, so it was not restored`,
+        { hint: `add --include-leased to restore it anyway; ${outcome}` },
+      );
+    }
     const mark = isSame ? null : deletionMarkOf(was.value);
     if (mark === 'marked') warnOfTerminating({ terminating: 1 }, output);
     if (mark === 'unknown') warnOfTerminating({ maybeTerminating: 1 }, output);
@@ -191,21 +210,22 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
     const revision =
       isSame || flags.dryRun === true
         ? null
-        : (await client.call('keys.put', { clusterId, key, value: was.value, ...found })).revision;
+        : (
+            await client.call('keys.put', {
+              clusterId,
+              key,
+              value: was.value,
+              lease: lease === now?.lease ? undefined : lease,
+              ...found,
+            })
+          ).revision;
     const name = formatBytes(key, flags);
     const done = isSame
       ? `${name} already has the value of revision ${rev}`
       : `${name} ${revision === null ? 'would be' : 'was'} restored to revision ${rev}`;
-    // An existing key keeps its current lease.
-    const isLeaseDropped = !isSame && was.lease !== null && (now?.lease ?? null) === null;
-    const dropped = isLeaseDropped ? { leaseDropped: true } : {};
+    const dropped = needsConsent && !isSame && lease === null ? { leaseDropped: true } : {};
     const result = { ...asText('key', key), from: rev, revision, ...dropped };
     output.out(flags.json === true ? jsonLine(result) : `${done}\n`);
-    if (isLeaseDropped) {
-      output.err(
-        `Warning: the key had a lease at revision ${rev}, but the restored key does not expire. To attach a lease, use raftdeck keys lease.\n`,
-      );
-    }
     return EXIT_OK;
   });
 }

@@ -62,7 +62,7 @@ export function addRevert(command: Command, output: Output, report: Report): voi
       'revisions, ranges that include both ends, or - for the lines of keys changes on standard input',
     )
     .option('--prefix <prefix>', 'only keys with this prefix', onePrefix)
-    .option('--include-leased', 'also revert keys that have or had a lease')
+    .option('--include-leased', 'also revert keys that lose a lease or cannot get theirs back')
     .option('--skip-forbidden', 'leave out the keys that the user may not read or write')
     .option(
       '--overwrite <key>',

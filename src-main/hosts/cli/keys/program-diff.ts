@@ -24,6 +24,7 @@ export function defineDiff(command: Command, output: Output, report: (code: numb
     .argument('[prefix]', 'only keys with this prefix')
     .option('--to <prefix>', 'the prefix of the second side (default: the same)')
     .option('--to-rev <revision>', 'read the second side at this revision', revision)
+    .option('--skip-leased', 'leave out keys that have a lease')
     .addHelpText('after', DIFF_HELP)
     .action(async (prefix: string | undefined, flags: DiffFlags) => {
       const { diffKeys } = await import('./diff.ts');
@@ -35,7 +36,6 @@ export function withSecondCluster(command: Command): Command {
   const endpoints = new Option('--to-endpoints <list>', 'the addresses of the second cluster');
   return command
     .option('--rev <revision>', 'read the first cluster at this revision', revision)
-    .option('--skip-leased', 'leave out keys that have a lease')
     .option('--to-cluster <cluster>', 'id or name of the second cluster', nonEmpty)
     .addOption(endpoints.argParser(nonEmpty).conflicts('toCluster'))
     .option('--to-user <name[:password]>', 'log in to the second cluster as this user', nonEmpty)

@@ -157,6 +157,13 @@ function addReaders(keys: Command, output: Output, report: Report): void {
     });
 }
 
+function withIncludeLeased(command: Command): Command {
+  return command.option(
+    '--include-leased',
+    'also write keys that cannot get their lease back, such as locks; new ones never expire',
+  );
+}
+
 function addWriters(keys: Command, output: Output, report: Report): void {
   common(keys.command('put'))
     .description('write a key')
@@ -181,7 +188,7 @@ function addWriters(keys: Command, output: Output, report: Report): void {
       const { putKey } = await import('./put.ts');
       report(await putKey(key, value, flags, output));
     });
-  common(keys.command('restore'))
+  withIncludeLeased(common(keys.command('restore')))
     .description('restore a deleted key or an older value')
     .argument('<key>', KEY_HELP, nonEmpty)
     .option(
@@ -210,12 +217,15 @@ function addMany(keys: Command, output: Output, report: Report): void {
         report(await (await load()).renameKeys(kind, args, flags, output));
       });
     if (isCopy) {
-      command.option(
-        '--keep-leases',
-        'overwritten keys stay on their leases, and expire with them',
-      );
-      const help = 'also copy ephemeral ZooKeeper nodes, and Consul keys that a session holds';
-      command.addOption(new Option('--include-ephemeral', help).conflicts('skipLeased'));
+      withIncludeLeased(command)
+        .addOption(new Option('--skip-leased').hideHelp().conflicts('includeLeased'))
+        .addOption(new Option('--keep-leases').hideHelp())
+        .addOption(
+          new Option('--include-ephemeral')
+            .hideHelp()
+            .implies({ includeLeased: true })
+            .conflicts('skipLeased'),
+        );
     }
   }
   many(keys.command('delete').alias('del'))
@@ -255,7 +265,7 @@ function addFiles(keys: Command, output: Output, report: Report): void {
       const { exportKeys } = await import('./export.ts');
       report(await exportKeys(args, flags, output));
     });
-  common(keys.command('import'))
+  withIncludeLeased(common(keys.command('import')))
     .description('import keys from a file')
     .argument(
       '[file]',
@@ -267,7 +277,7 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     .addOption(
       new Option('--encoding <name>', 'text encoding (default: utf-8)').choices(IMPORT_ENCODINGS),
     )
-    .option('--skip-leased', 'leave out keys that had a lease, such as locks')
+    .addOption(new Option('--skip-leased').hideHelp().conflicts('includeLeased'))
     .option('--skip-errors', 'import the valid entries of a file that has errors')
     .option('--overwrite', 'replace existing values')
     .option('--except <key>', 'invert --overwrite for this key; may be repeated', severalNonEmpty)

@@ -26,15 +26,14 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
     removeDir(dir);
   });
 
-  it('counts the copies that lose their lease, and can skip them', async () => {
+  it('counts the keys with a lease that a copy leaves out, also if nothing else is left to copy', async () => {
     const copy = (...args: string[]) => keys('copy', '--prefix', '/app/', '--to', ...args);
-    const warning = 'affects 1 key: the copies will not expire';
-    expect((await copy('/a/', '--dry-run')).stdout).toContain(warning);
-    expect((await copy('/a/')).stderr).toContain(warning);
-    expect((await copy('/a/')).stderr).not.toContain('Leases');
-    const skipped = await copy('/b/', '--skip-leased');
+    const note = 'Skipped 1 key with a lease. Add --include-leased';
+    expect((await copy('/b/', '--dry-run')).stdout).toContain(note);
+    const skipped = await copy('/b/');
     expect(skipped).toMatchObject({ code: 0, stdout: '1 key copied\n' });
-    expect(skipped.stderr).toContain('Skipped 1 key with a lease');
+    expect(skipped.stderr).toContain(note);
+    expect(await copy('/b/')).toMatchObject({ code: 0, stderr: expect.stringContaining(note) });
     expect((await keys('list', '/b/')).stdout).toBe('/b/config\n');
   });
 
@@ -50,12 +49,6 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
     expect((await keys('list', 'city/')).stdout).toBe('');
     await keys('import', file, '--encoding', 'windows-1250', '--format', 'pairs');
     expect((await keys('get', 'city/a')).stdout).toBe('Wrocław\n');
-  });
-
-  it('warns if a restored key had a lease', async () => {
-    ctl('del', '--prefix', '/app/');
-    expect((await keys('restore', '/app/lock')).stderr).toContain('does not expire');
-    expect((await keys('restore', '/app/config')).stderr).toBe('');
   });
 
   it('truncates values between characters and escapes', async () => {

@@ -14,7 +14,8 @@ export function seedText(seed: LoadedSeed): string {
 export function seedWarnings({ keys, file }: LoadedSeed): string[] {
   if (file === undefined) return [];
   return [
-    ...(keys === 0 ? [`Warning: ${setupMessage('seedEmpty')}`] : []),
-    ...notesOn(file, `Warning: ${setupMessage('seedLeased', { n: file.leased })}`),
+    ...(keys + file.leased === 0 ? [`Warning: ${setupMessage('seedEmpty')}`] : []),
+    ...notesOn(file),
+    ...(file.leased === 0 ? [] : [`${setupMessage('seedLeased', { n: file.leased })}`]),
   ];
 }

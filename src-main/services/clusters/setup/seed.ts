@@ -2,6 +2,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { CodedError } from '#base/errors.ts';
+import { writtenLease } from '#common/leases/written-lease.ts';
 import { formatOf, HEAD_BYTES } from '#common/snapshots/formats.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
 import type { ImportedFile } from '#contract/keys/transfer.ts';
@@ -123,6 +124,10 @@ async function snapshotIn(
 
 async function* pagesOf(staged: string): AsyncIterable<Pair[]> {
   for await (const { entries } of readStaged(staged)) {
-    yield entries.map(({ key, value }) => ({ key, value }));
+    // A new cluster has neither leases nor keys.
+    const kept = entries.filter(({ isLeased: hadLease = false }) => {
+      return !writtenLease({ hadLease, liveLease: null, currentLease: null }).needsConsent;
+    });
+    if (kept.length > 0) yield kept.map(({ key, value }) => ({ key, value }));
   }
 }

@@ -165,18 +165,18 @@ describe('bulk operations', () => {
     expect(await contents()).toEqual({ 'old/a': 'A', 'new/b': 'in the way', 'old/b': 'B' });
   });
 
-  it('copy keys without their leases, also into the source prefix', async () => {
+  it('copy keys without their leases on request, also into the source prefix', async () => {
     const { ID } = await etcd.leaseGrant({ ID: 0n, TTL: 600 });
     await put('p/a', 'A', ID);
     await put('p/q/a', 'deeper');
-    const copy = rename('copy', 'p/', 'p/q/', true);
+    const copy = { ...rename('copy', 'p/', 'p/q/', true), includesLeased: true };
     const checked = await check(below('p/'), copy);
     // p/q/a is itself a source key, so it is not overwritten.
     expect(checked).toMatchObject({ changes: 1, occupied: 1 });
     await run(below('p/'), copy, checked.revision);
     expect(await contents()).toEqual({ 'p/a': 'A', 'p/q/a': 'deeper', 'p/q/q/a': 'deeper' });
-    const made = await check(named('p/a'), rename('copy', 'p/a', 'z'));
-    await run(named('p/a'), rename('copy', 'p/a', 'z'), made.revision);
+    const one = { ...rename('copy', 'p/a', 'z'), includesLeased: true };
+    await run(named('p/a'), one, (await check(named('p/a'), one)).revision);
     expect((await etcd.range({ key: Buffer.from('z') })).kvs[0]?.lease).toBe(0n);
   });
 

@@ -110,8 +110,7 @@ export class BulkOperations implements Disposable {
     {
       id,
       overwrite,
-      keepsLeases,
-      isOwnPast,
+      includesLeased,
       except,
       listsAll,
       ...choice
@@ -125,8 +124,7 @@ export class BulkOperations implements Disposable {
         read,
         {
           overwrite,
-          keepsLeases,
-          isOwnPast,
+          includesLeased,
           except,
           listsAll,
           prefix: choice.prefix,
@@ -159,11 +157,11 @@ export class BulkOperations implements Disposable {
     return this.#start(sink, stays, (role, signal) =>
       this.imports.beginOperation(id, async (file) => {
         checkReading(file, skipErrors);
-        const { path, count, isNew } = file;
-        const all = { ...choice, count, isNew, done: 0 };
+        const { path, count, isNew, liveLeases } = file;
+        const all = { ...choice, count, isNew, liveLeases, done: 0 };
         await role.checkSteps(() => importSteps(this.#startupReader, path, all, signal, role.keys));
         await checkCreateOnly(this.#etcd, file, choice);
-        const work: Work = { kind: 'import', format: 'jsonl', count, isNew, ...choice };
+        const work: Work = { kind: 'import', format: 'jsonl', count, isNew, liveLeases, ...choice };
         return this.#create(work, await firstStagedKey(path), path);
       }),
     );
@@ -232,7 +230,7 @@ export class BulkOperations implements Disposable {
     const verdict = role.verdict();
     const { edit } = await planEditUndo(etcd, folder, undone);
     const source = { connection: this.#etcd, folder, policy, retry: { ...this.#retry, signal } };
-    const undo = unsentUndo(source, { ...planned, edit });
+    const undo = unsentUndo(source, planned);
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
     const uncertain = undone.progress.uncertain + undone.undoneUncertain;
     const check = await checkUndo(etcd, undo.steps, uncertain, {

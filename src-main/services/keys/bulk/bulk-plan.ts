@@ -2,6 +2,7 @@
 
 import { compareBytes, successor } from '#base/bytes.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
+import { type WrittenLease, writtenLease } from '#common/leases/written-lease.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import type { BulkAction, BulkCheck, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { MAX_BULK_SAMPLE } from '#contract/keys/bulk-limits.ts';
@@ -22,12 +23,10 @@ import { countAll, isBefore } from '../key-seek.ts';
 import { revisionNow } from '../keys.ts';
 import { scanPages } from '../paged-scan.ts';
 import {
-  type CopyRules,
   type CopyVerdict,
   copyChange,
   copyVerdict,
   destinationOf,
-  losesLease,
   needsStep,
 } from './copy-plan.ts';
 import { overlapReads } from './overlap-reads.ts';
@@ -46,7 +45,7 @@ export interface PlannedKey {
   target: Buffer | null;
   /** The key that already exists at the destination, if any. */
   present: KeyValue | null;
-  verdict: CopyVerdict | 'leased';
+  verdict: CopyVerdict;
 }
 
 export interface PlannedPage {
@@ -136,8 +135,7 @@ export async function* checkBulk(
   const sample: BulkCheck['sample'] = [];
   const limit = new SampleLimit(sampleSize, listsAll);
   const check = { scanned: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
-  let permanent = 0;
-  let detached = 0;
+  let leased = 0;
   let outdated = 0;
   let unjoined: Uint8Array | undefined;
   const unseen = namedKeys(scope);
@@ -160,10 +158,12 @@ export async function* checkBulk(
       if (verdict === 'occupied') check.occupied += 1;
       if (verdict === 'same') check.same += 1;
       if (row.lease !== 0n) check.onLease += 1;
-      if (verdict === 'change' && action.kind === 'copy') {
-        if (row.lease !== 0n) permanent += 1;
-        if (losesLease(present, rulesOf(action))) detached += 1;
-      }
+      if (
+        action.kind === 'copy' &&
+        verdict !== 'same' &&
+        leaseOf(row, present, action).needsConsent
+      )
+        leased += 1;
       if (verdict === 'same' || verdict === 'leased') continue;
       const { key } = row;
       if (limit.admits(sample.length, key.length + (target?.length ?? 0))) {
@@ -174,8 +174,7 @@ export async function* checkBulk(
     const revision = Math.min(page.revision, matchedAt);
     const listed = isLast ? sample : sample.slice(0, sampleSize);
     const totals: BulkCheck = { ...check, total, revision, sample: listed, isDone: isLast };
-    if (permanent > 0) totals.permanent = permanent;
-    if (detached > 0) totals.detached = detached;
+    if (leased > 0) totals.leased = leased;
     if (outdated > 0) totals.outdated = outdated;
     if (unjoined !== undefined) totals.unjoined = unjoined;
     if (isLast && unseen.size > 0) totals.missing = unseen.size;
@@ -200,7 +199,7 @@ export async function* bulkSteps(
   for await (const page of planKeys(etcd, scope, action, options, signal, rest)) {
     for (const [i, planned] of page.keys.entries()) {
       const { row, verdict, present } = planned;
-      if (row.createRevision > revision || verdict === 'leased') continue;
+      if (row.createRevision > revision) continue;
       if (!needsStep(verdict, present, revision)) continue;
       const unread = page.remaining - i - 1;
       yield { changes: changesOf(planned, action, revision), cursor: row.key, unread };
@@ -222,8 +221,8 @@ function changesOf(
     const put = { value: null, lease: wanted };
     return [{ key, expectModRevision, put, old: { value: null, lease } }];
   }
-  const written = { key: target as Buffer, value, lease: action.kind === 'move' ? lease : 0n };
-  const copy = copyChange(written, present, checkedAt, rulesOf(action));
+  const written = { key: target as Buffer, value, lease: leaseOf(row, present, action).lease };
+  const copy = copyChange(written, present, checkedAt);
   // The source key must not change while it is copied.
   return [copy, { key, expectModRevision, put: action.kind === 'move' ? null : 'stays', old }];
 }
@@ -292,9 +291,6 @@ class Planner {
     const targets = rows.map((row) => destinationOf(row.key, action));
     const found = await this.#targets.find(targets, revision, { signal });
     return rows.map((row, i) => {
-      if (action.kind === 'copy' && action.skipLeased && row.lease !== 0n) {
-        return stays(row, 'leased');
-      }
       const target = targets[i] as Buffer;
       const present = found[i] ?? null;
       // A destination that is itself in the scope must not be overwritten before it is processed.
@@ -304,7 +300,10 @@ class Planner {
       const verdict =
         action.kind === 'move'
           ? moved
-          : copyVerdict(row.value, present, { ...rulesOf(action), overwrite });
+          : copyVerdict(row.value, present, leaseOf(row, present, action), {
+              ...action,
+              overwrite,
+            });
       return { row, target, present, verdict };
     });
   }
@@ -434,11 +433,14 @@ function checkAction(action: BulkAction): void {
   throw failure('InvalidArgument', keysMessage('samePrefix'));
 }
 
-function rulesOf(action: Extract<BulkAction, { replace: boolean }>): CopyRules {
-  return {
-    overwrite: action.replace,
-    keepsLeases: action.kind === 'copy' && action.keepsLeases === true,
-  };
+/** A moved key is still the same key, so it takes its lease along. A copy is another key. */
+function leaseOf(
+  { lease }: KeyValue,
+  present: KeyValue | null,
+  { kind }: BulkAction,
+): WrittenLease<bigint> {
+  const liveLease = kind === 'move' ? lease : 0n;
+  return writtenLease({ hadLease: lease !== 0n, liveLease, currentLease: present?.lease ?? 0n });
 }
 
 function stays(row: KeyValue, verdict: PlannedKey['verdict']): PlannedKey {

@@ -8,10 +8,7 @@ import { type BulkStep, type Cursor, sizeOf } from '../bulk-change.ts';
 export const MAX_CONFLICTS_NAMED = 20;
 
 export interface RunProgress
-  extends Omit<
-    BulkProgress,
-    'id' | 'canUndo' | 'left' | 'undone' | 'undoneUncertain' | 'isLeaseDropped'
-  > {
+  extends Omit<BulkProgress, 'id' | 'canUndo' | 'left' | 'undone' | 'undoneUncertain'> {
   /** Null before the first step. */
   cursor: Cursor | null;
   /** Number of keys processed, including skipped keys. */

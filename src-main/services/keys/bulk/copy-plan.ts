@@ -3,6 +3,7 @@
  * applied comparison differ only in where their values come from.
  */
 import { startsWith } from '#base/bytes.ts';
+import type { WrittenLease } from '#common/leases/written-lease.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { failure } from '../../shared/errors.ts';
@@ -10,14 +11,14 @@ import type { BulkChange } from '../bulk-change.ts';
 
 export interface CopyRules {
   overwrite: boolean;
-  /** Overwritten keys stay on their leases, as in an import or a revert. Otherwise no copy expires. */
-  keepsLeases: boolean;
+  /** Also writes the keys that do not get their lease back. */
+  includesLeased?: boolean | undefined;
 }
 
 /** The key at the destination. `createRevision` is needed if it was read after the preview. */
 type Present = Pick<KeyValue, 'value' | 'lease' | 'modRevision'> & { createRevision?: number };
 
-export type CopyVerdict = 'change' | 'same' | 'occupied';
+export type CopyVerdict = 'change' | 'same' | 'occupied' | 'leased';
 
 /** Replaces the prefix `from` with `to`. Throws InvalidArgument. */
 export function destinationOf(
@@ -35,26 +36,15 @@ export function destinationOf(
   return target;
 }
 
-/** A key that had a lease in the cluster's own past, such as a leader's, must not become permanent. */
-export function keepsLeaseOf(
-  source: { isLeased: boolean },
-  { keepsLeases, isOwnPast }: Record<'keepsLeases' | 'isOwnPast', boolean>,
-): boolean {
-  return keepsLeases || (isOwnPast && source.isLeased);
-}
-
-export function losesLease(
+export function copyVerdict(
+  value: Buffer,
   present: Present | null,
-  { keepsLeases }: Pick<CopyRules, 'keepsLeases'>,
-): boolean {
-  return !keepsLeases && Boolean(present?.lease);
-}
-
-/** An equal value that will expire is not a copy yet. */
-export function copyVerdict(value: Buffer, present: Present | null, rules: CopyRules): CopyVerdict {
-  if (present === null) return 'change';
-  if (present.value.equals(value) && !losesLease(present, rules)) return 'same';
-  return rules.overwrite ? 'change' : 'occupied';
+  { needsConsent }: WrittenLease<bigint>,
+  { overwrite, includesLeased }: CopyRules,
+): CopyVerdict {
+  if (present?.value.equals(value)) return 'same';
+  if (needsConsent && !includesLeased) return 'leased';
+  return present === null || overwrite ? 'change' : 'occupied';
 }
 
 /** A destination that was taken after the preview gets a step too, whose failing condition reports it as skipped. */
@@ -68,20 +58,20 @@ export function needsStep(
   );
 }
 
-/** Returns the write, on the condition that the destination is as it was at `checkedAt`. A copy has no `lease`. */
+/** Returns the write, on the condition that the destination is as it was at `checkedAt`. */
 export function copyChange(
-  { key, value, lease = 0n }: { key: Buffer; value: Buffer; lease?: bigint },
+  { key, value, lease }: { key: Buffer; value: Buffer; lease: bigint },
   present: Present | null,
   checkedAt: number,
-  { keepsLeases }: Pick<CopyRules, 'keepsLeases'>,
 ): BulkChange {
   if (present === null || (present.createRevision ?? 0) > checkedAt) {
     return { key, expectModRevision: 0, put: { value, lease }, old: null };
   }
+  const keepsLease = lease === present.lease;
   return {
     key,
     expectModRevision: Math.min(present.modRevision, checkedAt),
-    put: { value, lease: keepsLeases ? null : lease },
-    old: { value: present.value, lease: keepsLeases ? null : present.lease },
+    put: { value, lease: keepsLease ? null : lease },
+    old: { value: present.value, lease: keepsLease ? null : present.lease },
   };
 }

@@ -65,11 +65,11 @@ export function checkReading({ choices, faults, faultCount }: StagedKeys, skipEr
 /** Throws InvalidArgument if a file that may only create keys would overwrite a value. */
 export async function checkCreateOnly(
   etcd: PlanEtcd,
-  { path, count, isNew, isCreateOnly }: StagedKeys,
+  { path, count, isNew, liveLeases, isCreateOnly }: StagedKeys,
   choice: ImportChoice,
 ): Promise<void> {
   if (!isCreateOnly) return;
-  const work = { ...choice, count, isNew, done: 0 };
+  const work = { ...choice, count, isNew, liveLeases, done: 0 };
   for await (const { changes } of importSteps(etcd, path, work, new AbortController().signal)) {
     if (changes.every(({ old }) => old === null)) continue;
     throw failure(

@@ -21,7 +21,6 @@ export interface ReadingChoice {
   /** Prepended to each key. */
   prefix?: Uint8Array | undefined;
   encoding?: ImportEncoding | undefined;
-  skipLeased?: boolean | undefined;
 }
 
 export interface StagedKeys extends ReadFile {
@@ -29,6 +28,8 @@ export interface StagedKeys extends ReadFile {
   path: string;
   /** A bitmap of the keys that did not exist at the time of the preview. */
   isNew?: Uint8Array;
+  /** The leases of the file that the preview has found alive, so that the run leaves out the same keys. */
+  liveLeases?: bigint[];
   /** The values whose summaries the preview has deferred, by the names of their keys. */
   deferred?: ReadonlyMap<string, Change>;
 }
@@ -223,17 +224,17 @@ export class ImportStaging implements Disposable {
 
 async function readKeys(
   staged: Staged,
-  { format: chosen, prefix = new Uint8Array(), encoding, skipLeased = false }: ReadingChoice,
+  { format: chosen, prefix = new Uint8Array(), encoding }: ReadingChoice,
   signal: AbortSignal,
   onRead: (share: number) => void = () => {},
 ): Promise<StagedKeys> {
   const format = chosen ?? staged.format ?? null;
-  const as = `${format} ${encoding} ${skipLeased} ${Buffer.from(prefix).toString('base64')}`;
+  const as = `${format} ${encoding} ${Buffer.from(prefix).toString('base64')}`;
   if (staged.read?.as === as) return staged.read.keys;
   signal.throwIfAborted();
   const to = join(staged.folder.path, `keys-${++staged.readings}`);
   const from = join(staged.folder.path, 'file');
-  const job = { from, fileName: staged.fileName, to, format, prefix, encoding, skipLeased };
+  const job = { from, fileName: staged.fileName, to, format, prefix, encoding };
   const file = await readInThread(job, signal, (bytes) => onRead(bytes / staged.size));
   if (staged.read !== null) await cleanUp(staged.read.keys.path);
   staged.read = { as, keys: { ...file, path: to } };

@@ -90,8 +90,7 @@ describe('the stored journal', () => {
 
   const range = { prefix: a, rangeEnd: b };
   const renaming = { from: a, to: b, replace: true };
-  const plan = { dropsLease: true };
-  const edit = { verb: 'save', bytes: 2, isReverted: true, keys: [{ key: a, ...plan }], ...plan };
+  const edit = { verb: 'save', bytes: 2, isReverted: true, keys: [{ key: a }] };
   const bulk = (scope: object, action: object) => ({ kind: 'bulk', scope, action, revision: 2 });
   const source = { name: 'n', prefix: b, revision: 3 };
   const file = { format: 'jsonl', count: 1, isNew: a };
@@ -109,6 +108,7 @@ describe('the stored journal', () => {
     { kind: 'edit', revision: 2, edit },
     { kind: 'apply', count: 1, prefix: a, revision: 2, source, reverts: 4 },
     { kind: 'import', ...file, ...choice },
+    { kind: 'import', ...file, ...choice, includesLeased: true, liveLeases: [7n] },
     { kind: 'undo', of: 'b1', writesPerKey: 2, edit, isOfRevert: true },
   ])('keeps every field of header %#', (work) => {
     const stored = { kind: 'begun', version: 1, startedAtMs: 1, etcdId: 2n, place: a, work };

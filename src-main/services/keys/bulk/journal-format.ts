@@ -60,8 +60,10 @@ type StoredWork =
       count: number;
       isNew?: Uint8Array | undefined;
       overwrite: boolean;
+      includesLeased?: boolean | undefined;
+      liveLeases?: readonly bigint[] | undefined;
+      /** Up to 0.12. It has no effect. */
       keepsLeases?: boolean | undefined;
-      isOwnPast?: boolean | undefined;
       except: readonly Uint8Array[];
       revision: number;
       fileName?: string | undefined;
@@ -75,17 +77,12 @@ type StoredWork =
       isRedo?: true | undefined;
     };
 
-interface StoredUndoPlan {
-  /** Releases up to 0.12.0 wrote it. It is now derived from the other journals (own-writes.ts). */
-  restoredAt?: number | undefined;
-  dropsLease?: boolean | undefined;
-}
-
-interface StoredEdit extends StoredUndoPlan {
+/** Releases up to 0.12.0 also wrote `restoredAt` and `dropsLease`, here and for each key. They are ignored. */
+interface StoredEdit {
   verb: 'create' | 'save' | 'delete';
   bytes: number;
   isReverted: boolean;
-  keys?: ({ key: Buffer } & StoredUndoPlan)[] | undefined;
+  keys?: { key: Buffer }[] | undefined;
 }
 
 interface StoredRange {
@@ -105,6 +102,8 @@ type StoredAction =
       from: Uint8Array;
       to: Uint8Array;
       replace: boolean;
+      includesLeased?: boolean | undefined;
+      /** Up to 0.12. These two have no effect. */
       skipLeased?: boolean | undefined;
       keepsLeases?: boolean | undefined;
     }
@@ -418,19 +417,20 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
       return { kind, count, prefix, revision, source, reverts, revertCount };
     }
     case 'import': {
-      const { kind, format, count, isNew, overwrite, keepsLeases, except, revision } = work;
-      const { fileName, isOwnPast } = work;
+      const { kind, format, count, isNew, overwrite, except, revision } = work;
+      const { fileName, includesLeased, liveLeases } = work;
       return {
         kind,
         format,
         count,
         isNew,
         overwrite,
-        keepsLeases,
+        keepsLeases: 'keepsLeases' in work ? work.keepsLeases : undefined,
         except,
         revision,
         fileName,
-        ...(isOwnPast && { isOwnPast }),
+        ...(includesLeased && { includesLeased }),
+        ...(liveLeases?.length && { liveLeases }),
       };
     }
     case 'undo': {
@@ -448,9 +448,9 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
 }
 
 function copyEdit(edit: EditInfo | StoredEdit): EditInfo & StoredEdit {
-  const { verb, bytes, isReverted, dropsLease } = edit;
-  const keys = edit.keys?.map((one) => ({ key: one.key, dropsLease: one.dropsLease }));
-  return { verb, bytes, isReverted, keys, dropsLease };
+  const { verb, bytes, isReverted } = edit;
+  const keys = edit.keys?.map(({ key }) => ({ key }));
+  return { verb, bytes, isReverted, keys };
 }
 
 function copyScope(scope: BulkScope | StoredScope): BulkScope & StoredScope {
@@ -462,11 +462,19 @@ function copyScope(scope: BulkScope | StoredScope): BulkScope & StoredScope {
   return { kind: scope.kind, ranges, keys: scope.keys };
 }
 
-function copyAction(action: BulkAction | StoredAction): BulkAction & StoredAction {
+function copyAction(action: StoredAction): BulkAction & StoredAction {
   if (action.kind === 'delete') return { kind: action.kind };
   if (action.kind === 'lease') return { kind: action.kind, lease: action.lease };
   const { from, to, replace } = action;
   if (action.kind === 'move') return { kind: action.kind, from, to, replace };
-  const { kind, skipLeased, keepsLeases } = action;
-  return { kind, from, to, replace, skipLeased, keepsLeases };
+  const { kind, includesLeased, skipLeased, keepsLeases } = action;
+  return {
+    kind,
+    from,
+    to,
+    replace,
+    skipLeased,
+    keepsLeases,
+    ...(includesLeased && { includesLeased }),
+  };
 }

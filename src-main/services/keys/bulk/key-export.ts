@@ -84,7 +84,7 @@ export function openExport(
   input: KeyExport,
   sink: StreamSink<ExportItem>,
 ): StreamSource {
-  const etcd = readerOf(source);
+  const etcd = readerOf(source, true);
   return pausable(sink, async function* (signal): AsyncGenerator<ExportItem, undefined> {
     for await (const item of exportKeys(etcd, input, signal, source.values)) {
       yield item.kind === 'done' ? markPartial(item, source, rangesOf(input.scope)) : item;

@@ -3,6 +3,7 @@
 import type { Change } from '#common/changes/summary-search.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
+import { type WrittenLease, writtenLease } from '#common/leases/written-lease.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import { needsDecoder } from '#common/values/sensitive.ts';
 import { plainSummaryOf } from '#common/values/summary.ts';
@@ -20,35 +21,22 @@ import type { FileEntry } from '../files/entry.ts';
 import { readStaged, type StagedPage } from '../files/staged-entries.ts';
 import { KeyLookup, nameOf } from '../key-lookup.ts';
 import { revisionNow } from '../keys.ts';
+import { UsableLeases } from '../usable-leases.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
-import {
-  type CopyRules,
-  copyChange,
-  copyVerdict,
-  keepsLeaseOf,
-  losesLease,
-  needsStep,
-} from './copy-plan.ts';
+import { type CopyRules, copyChange, copyVerdict, needsStep } from './copy-plan.ts';
 import type { StagedKeys } from './import-staging.ts';
 import { overlapReads } from './overlap-reads.ts';
 import { SampleLimit } from './sample-limit.ts';
 
-export interface ImportChoice {
-  /** Whether existing keys get the value from the file. */
-  overwrite: boolean;
-  /** See CopyRules. Defaults to true. */
-  keepsLeases?: boolean | undefined;
-  isOwnPast?: boolean | undefined;
+export interface ImportChoice extends CopyRules {
   /** Keys for which `overwrite` is inverted. */
   except: readonly Uint8Array[];
   /** The revision of the preview. */
   revision: number;
 }
 
-export type ImportRules = Pick<ImportChoice, 'overwrite' | 'keepsLeases' | 'isOwnPast'>;
-
 /** See `keys.importCheck`. */
-export interface CheckedRules extends ImportRules {
+export interface CheckedRules extends CopyRules {
   except?: readonly Uint8Array[] | undefined;
   listsAll?: boolean | undefined;
   /** The prefix that was added to the keys of the file. */
@@ -61,6 +49,7 @@ interface ImportWork extends ImportChoice {
   done: number;
   /** See StagedKeys. */
   isNew?: Uint8Array | undefined;
+  liveLeases?: readonly bigint[] | undefined;
 }
 
 interface Found {
@@ -69,7 +58,7 @@ interface Found {
   present: KeyValue | null;
 }
 
-/** Previews an import at the current revision, yielding running totals. Sets `file.isNew` and `file.deferred`. */
+/** Previews an import at the current revision, yielding running totals. Sets the optional fields of `file`. */
 export async function* checkImport(
   etcd: PlanEtcd,
   file: StagedKeys,
@@ -88,8 +77,7 @@ export async function* checkImport(
     same: 0,
     kept: 0,
     unreadable: 0,
-    detached: 0,
-    stillLeased: 0,
+    leased: 0,
     terminating: 0,
     maybeTerminating: 0,
   };
@@ -98,9 +86,11 @@ export async function* checkImport(
   const samples = new Samples(choice.listsAll);
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
   file.deferred = samples.deferred;
+  const leases = new UsableLeases(etcd, role.keys);
   const {
     path: _path,
     isNew: _isNew,
+    liveLeases: _liveLeases,
     deferred: _deferred,
     faults,
     faultCount,
@@ -122,7 +112,9 @@ export async function* checkImport(
   const read = async ({ at, entries }: StagedPage) => {
     const readable = entries.find(({ key }) => role.keys.canRead(key));
     if (readable) revision ||= await revisionNow(etcd, readable.key, { signal });
-    return { at, all: await lookUp(etcd, entries, revision, signal, role.keys) };
+    const all = await lookUp(etcd, entries, revision, signal, role.keys);
+    await leases.read(all.map(({ entry, present }) => (present?.lease ? 0n : (entry.lease ?? 0n))));
+    return { at, all };
   };
   const pages = overlapReads(etcd, readStaged(file.path), read, ({ all }) => rowsOf(all));
   for await (const { at, all } of pages) {
@@ -135,12 +127,11 @@ export async function* checkImport(
         role.noteWrite(key);
         continue;
       }
-      const rules = rulesFor(found.entry, choice);
-      if (found.entry.isLeased && found.present?.lease && rules.keepsLeases)
-        counts.stillLeased += 1;
-      const what =
-        found.present === null ? 'add' : copyVerdict(found.entry.value, found.present, rules);
-      if (what === 'change' && losesLease(found.present, rules)) counts.detached += 1;
+      const written = leaseOf(found, leases);
+      const verdict = copyVerdict(found.entry.value, found.present, written, choice);
+      if (written.needsConsent && verdict !== 'same') counts.leased += 1;
+      if (verdict === 'leased') continue;
+      const what = found.present === null ? 'add' : verdict;
       counts[COUNTERS[what]] += 1;
       if (what === 'add') setBit(isNew, at + i);
       const isConflict = (what === 'change' || what === 'occupied') && isUnknown(found);
@@ -159,14 +150,17 @@ export async function* checkImport(
     yield report(false);
   }
   file.isNew = isNew;
+  file.liveLeases = leases.all;
   yield { ...report(true), ...role.verdict() };
 }
 
-function rulesFor(
-  { isLeased = false }: FileEntry,
-  { overwrite, keepsLeases = true, isOwnPast = false }: ImportRules,
-): CopyRules {
-  return { overwrite, keepsLeases: keepsLeaseOf({ isLeased }, { keepsLeases, isOwnPast }) };
+function leaseOf(
+  { entry: { isLeased = false, lease = 0n }, present }: Found,
+  live: Pick<UsableLeases, 'has'>,
+): WrittenLease<bigint> {
+  const currentLease = present?.lease ?? 0n;
+  const liveLease = lease === currentLease || live.has(lease) ? lease : 0n;
+  return writtenLease({ hadLease: isLeased, liveLease, currentLease });
 }
 
 function setBit(bits: Uint8Array, at: number): void {
@@ -244,11 +238,12 @@ function summaryWithoutDecoder(key: Uint8Array, values: ChangedValues): ValueSum
 export async function* importSteps(
   etcd: PlanEtcd,
   path: string,
-  { except, revision, count, done, isNew = new Uint8Array(), ...choice }: ImportWork,
+  { except, revision, count, done, isNew = new Uint8Array(), liveLeases, ...choice }: ImportWork,
   signal: AbortSignal,
   access?: KeyAccess,
 ): AsyncGenerator<BulkStep, undefined> {
   const others = new Set(except.map(nameOf));
+  const live = new Set(liveLeases);
   const read = async ({ at, entries }: StagedPage) => {
     // New keys need no second lookup: if one exists now, its condition fails.
     const known = entries.filter((_, i) => !hasBit(isNew, at + i));
@@ -264,12 +259,12 @@ export async function* importSteps(
       const found =
         entry === present[0]?.entry ? (present.shift() as Found) : { entry, present: null };
       const overwrite = choice.overwrite !== others.has(nameOf(entry.key));
-      const rules = { ...rulesFor(entry, choice), overwrite };
-      const verdict = copyVerdict(entry.value, found.present, rules);
+      const written = leaseOf(found, live);
+      const verdict = copyVerdict(entry.value, found.present, written, { ...choice, overwrite });
       if (!needsStep(verdict, found.present, revision)) continue;
       const next = at + i + 1;
       yield {
-        changes: [copyChange(entry, found.present, revision, rules)],
+        changes: [copyChange({ ...entry, lease: written.lease }, found.present, revision)],
         cursor: next,
         unread: count - next,
       };

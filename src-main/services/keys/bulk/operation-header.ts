@@ -1,8 +1,6 @@
 /** Describes what an operation does, which is enough to resume it and to list it. */
 import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
 import type { EditVerb } from '#contract/keys/operations.ts';
-import type { BulkChange, BulkStep } from '../bulk-change.ts';
-import type { UndoPlan } from '../edit-undo.ts';
 
 /** An operation that applies the differences of a comparison. */
 export interface ApplyWork {
@@ -20,14 +18,14 @@ export interface ApplyWork {
 }
 
 /** Describes a change to the header's `firstKey`, or to several `keys`. Its undos and redos carry a copy. */
-export interface EditInfo extends UndoPlan {
+export interface EditInfo {
   verb: EditVerb;
   /** The size of the key and of both values. */
   bytes: number;
   /** True for an undo; false for the edit itself and for a redo. */
   isReverted: boolean;
-  /** The keys that were saved together. In an undo, each has its own plan. */
-  keys?: ({ key: Buffer } & UndoPlan)[] | undefined;
+  /** The keys that were saved together. */
+  keys?: { key: Buffer }[] | undefined;
 }
 
 export type Work =
@@ -40,8 +38,9 @@ export type Work =
       /** The format of the stored copy of the file. */
       format: 'jsonl' | 'yaml';
       overwrite: boolean;
-      keepsLeases?: boolean | undefined;
-      isOwnPast?: boolean | undefined;
+      includesLeased?: boolean | undefined;
+      /** See StagedKeys. */
+      liveLeases?: readonly bigint[] | undefined;
       except: readonly Uint8Array[];
       revision: number;
       fileName?: string | undefined;
@@ -80,18 +79,6 @@ export function editOf(work: Work): EditInfo | null {
 export function editedKeys({ work, firstKey }: OperationHeader): Buffer[] {
   const edit = editOf(work);
   return edit === null ? [] : (edit.keys?.map(({ key }) => key) ?? [firstKey]);
-}
-
-/** Applies the plan of an edit's undo to an inverse step. That of a bulk operation passes unchanged. */
-export function adjustStep(step: BulkStep, plan: EditInfo | undefined): BulkStep {
-  return plan ? { ...step, changes: step.changes.map((change) => adjusted(change, plan)) } : step;
-}
-
-function adjusted(change: BulkChange, edit: EditInfo): BulkChange {
-  const { dropsLease } = edit.keys?.find(({ key }) => change.key.equals(key)) ?? edit;
-  const { put } = change;
-  if (!dropsLease || put === null || put === 'stays') return change;
-  return { ...change, put: { ...put, lease: 0n } };
 }
 
 export interface OperationHeader {

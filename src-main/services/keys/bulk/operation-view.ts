@@ -7,26 +7,15 @@ import { editedKeys, editOf, writesPerKey } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
 
 export function toProgress(operation: Operation): BulkProgress {
-  const {
-    id,
-    header,
-    progress,
-    parent,
-    canUndo,
-    undone,
-    undoneUncertain,
-    isFinished,
-    isSuperseded,
-  } = operation;
+  const { id, progress, parent, canUndo, undone, undoneUncertain, isFinished, isSuperseded } =
+    operation;
   const { cursor, unread, total, processed, error, unverifiedSkips, ...counts } = progress;
   const remaining = isFinished || isSuperseded ? 0 : operation.unprocessed + undone;
-  const lease = editOf(header.work)?.dropsLease ? { isLeaseDropped: true } : {};
   return {
     ...counts,
     ...(parent && { left: remaining }),
     ...(undone > 0 && { undone }),
     ...(undoneUncertain > 0 && { undoneUncertain }),
-    ...lease,
     id,
     canUndo,
   };

@@ -7,7 +7,7 @@ import { keysMessage } from '#messages/keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
 import { type BulkStep, leaseOf } from '../bulk-change.ts';
-import { planUndo, planUndoOfAll, type RecordedEdit } from '../edit-undo.ts';
+import { type RecordedEdit, requireAllUndoable, requireUndoable } from '../edit-undo.ts';
 import { readInThread } from '../files/file-reader.ts';
 import type { ReplayPolicy } from '../revisions/replay-policy.ts';
 import { bulkSteps, type PlanEtcd } from './bulk-plan.ts';
@@ -16,7 +16,7 @@ import { deletedSince } from './deleted-since.ts';
 import { importSteps } from './key-import.ts';
 import type { OperationFile } from './operation-file.ts';
 import type { OperationFolder } from './operation-folder.ts';
-import { adjustStep, type EditInfo, editOf } from './operation-header.ts';
+import { type EditInfo, editOf } from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
 import { OwnWrites } from './own-writes.ts';
 import type { RetryOptions } from './retry.ts';
@@ -44,7 +44,6 @@ interface UndoWork {
   target: Operation;
   /** The undos of the target that came before this one. */
   earlierUndos: readonly Operation[];
-  edit: EditInfo | undefined;
   /** The undo's own journal, unless it has not started. */
   journal: Pick<OperationFile, 'progress' | 'pending'> | undefined;
 }
@@ -55,7 +54,7 @@ export function remainingWork(source: Source, operation: Operation): RemainingWo
   const { parent: target, earlierUndos, header } = operation;
   if (header.work.kind !== 'undo' || target === undefined) return { steps: stepsOf(source) };
   const { journal } = source;
-  return remainingUndo(source, { target, earlierUndos, edit: header.work.edit, journal });
+  return remainingUndo(source, { target, earlierUndos, journal });
 }
 
 /** Yields the remaining steps for a check against the user's role. It reads no history. */
@@ -80,7 +79,7 @@ function unsentSteps(journal: UndoWork['journal']): BulkStep[] {
 /** Like `stepsToCheck`, for an undo that may not have started. */
 export async function* undoStepsToCheck(
   folder: OperationFolder,
-  work: Omit<UndoWork, 'edit'>,
+  work: UndoWork,
 ): AsyncGenerator<BulkStep, undefined> {
   yield* unsentSteps(work.journal);
   const later = await addEarlierUndos(folder, work, new LaterWrites());
@@ -104,9 +103,12 @@ export async function planEditUndo(
   const recorded = await editsInEffect(folder, target);
   const [first] = recorded;
   if (first === undefined) return { edit };
-  if (info.keys === undefined) return { edit: { ...edit, ...(await planUndo(etcd, first)) } };
-  const keys = await planUndoOfAll(etcd, recorded);
-  return { edit: { ...edit, keys, dropsLease: keys.some(({ dropsLease }) => dropsLease) } };
+  if (info.keys === undefined) {
+    await requireUndoable(etcd, first);
+    return { edit };
+  }
+  await requireAllUndoable(etcd, recorded);
+  return { edit: { ...edit, keys: recorded.map(({ key }) => ({ key })) } };
 }
 
 async function editsInEffect(folder: OperationFolder, target: Operation): Promise<RecordedEdit[]> {
@@ -191,7 +193,7 @@ export function unsentUndo(
 
 function remainingUndo(
   { connection, folder, retry, policy }: UndoSource,
-  { target, earlierUndos, edit, journal }: UndoWork,
+  { target, earlierUndos, journal }: UndoWork,
 ): Required<RemainingWork> {
   let later: LaterWrites | undefined;
   let isUnchecked = false;
@@ -209,7 +211,7 @@ function remainingUndo(
     const undone = await folder.open(target.id);
     try {
       later ??= await readLater(undone);
-      for await (const step of undoSteps(undone, from, later)) yield adjustStep(step, edit);
+      yield* undoSteps(undone, from, later);
     } finally {
       await undone.close();
     }
@@ -217,7 +219,7 @@ function remainingUndo(
   async function revise(pending: readonly BulkStep[]): Promise<readonly BulkStep[]> {
     const writes = later ?? (await folder.withJournal(target.id, readLater));
     later = writes;
-    return pending.map((step) => adjustStep(writes.guard(step), edit));
+    return pending.map((step) => writes.guard(step));
   }
   return { steps: steps(), revise, mayRestoreDeleted: () => isUnchecked };
 }

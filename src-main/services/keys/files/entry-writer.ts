@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { type ImportError, MAX_IMPORT_SAMPLE } from '#contract/keys/transfer.ts';
 import { keysMessage } from '#messages/keys.ts';
+import { leaseToHex } from '../../shared/ids.ts';
 import { asText } from './as-text.ts';
 import type { ParsedEntry } from './entry.ts';
 
@@ -49,7 +50,9 @@ export class EntryWriter {
     }
     this.#seen.set(id, checksum);
     const { modRevision } = one;
-    const entry = { ...asText('key', key), ...asText('value', one.value), lease: one.isLeased };
+    // A key with another name is a copy, which does not get the lease back.
+    const lease = one.lease && this.#prefix.length === 0 ? leaseToHex(one.lease) : one.isLeased;
+    const entry = { ...asText('key', key), ...asText('value', one.value), lease };
     const line = JSON.stringify(modRevision === 0 ? entry : { ...entry, modRevision });
     this.count++;
     this.#run.push({ name, line });

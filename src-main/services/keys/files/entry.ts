@@ -1,6 +1,7 @@
 /** Builds and validates one entry of an imported file from its fields. */
 import { MAX_KEY_BYTES } from '#contract/fields.ts';
 import type { ImportError } from '#contract/keys/transfer.ts';
+import { hexToLease } from '#contract/leases/lease-id.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 
@@ -12,8 +13,10 @@ export interface FileEntry {
   modRevision: number;
   /** The record has no value field. etcdctl omits it both for an empty value and with --keys-only. */
   isValueOmitted?: boolean;
-  /** The key had a lease, a TTL or a session, which an import cannot carry over. */
+  /** The key had a lease, a TTL or a session, or was an ephemeral node. */
   isLeased?: boolean;
+  /** The ID of that lease, if the file names it as Raftdeck does. */
+  lease?: bigint;
 }
 
 export type ParsedEntry = FileEntry | ImportError;
@@ -26,7 +29,7 @@ export type RecordFormat = 'jsonl' | 'etcdctl' | 'consul';
 
 export const KEY_FIELDS = ['key', 'Key', 'keyBase64'];
 export const VALUE_FIELDS = ['value', 'Value', 'valueBase64'];
-const LEASE_FIELDS = ['lease', 'ttl', 'expiration', 'Session'];
+const LEASE_FIELDS = ['lease', 'ttl', 'expiration', 'Session', 'ephemeral'];
 /** Counters that every store assigns itself. */
 const REVISION_FIELD = /^(version|(create|mod)_?revision|(created?|modif(y|ied)|lock)index)$/i;
 
@@ -136,7 +139,13 @@ export function recordEntry(content: unknown, line: number, format: RecordFormat
   const entry: FileEntry = { line, key, value, modRevision: Math.max(modRevision, 0) };
   if (kind !== 'jsonl' && text === undefined) entry.isValueOmitted = true;
   if (LEASE_FIELDS.some((field) => record[field] && record[field] !== '0')) entry.isLeased = true;
-  return checked(entry);
+  return checked(kind === 'jsonl' ? withLeaseId(entry, record.lease) : entry);
+}
+
+/** Adds the lease if `id` is a string of hex digits. Other tools write decimal numbers. */
+export function withLeaseId(entry: FileEntry, id: unknown): FileEntry {
+  const isHex = typeof id === 'string' && /^[0-9a-f]{1,16}$/.test(id);
+  return isHex ? { ...entry, lease: hexToLease(id) } : entry;
 }
 
 /** Returns the bytes of a field, or an error message. */

@@ -29,9 +29,11 @@ export class JsonRows {
       this.#ascii(before);
       this.#field('{"key', key);
       this.#field(',"value', value);
-      if (lease !== 0n) this.#ascii(`,"lease":"${leaseToHex(lease)}"`);
-      // Keys of ZooKeeper and Consul have no revisions.
-      if (modRevision !== 0) {
+      // Keys of ZooKeeper and Consul have no revisions, and their lease is only a mark.
+      if (modRevision === 0) {
+        if (lease !== 0n) this.#ascii(',"ephemeral":true');
+      } else {
+        if (lease !== 0n) this.#ascii(`,"lease":"${leaseToHex(lease)}"`);
         this.#number(',"createRevision":', createRevision);
         this.#number(',"modRevision":', modRevision);
         this.#number(',"version":', version);

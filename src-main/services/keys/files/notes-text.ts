@@ -13,11 +13,9 @@ export function describeFormat({ format, encoding, example, isPacked }: Imported
   return `Read as ${[what, ...how].join(', ')}.${quoted}`;
 }
 
-/** `onLeases` is the note for a file in which some keys had a lease, because its advice depends on the command. */
-export function notesOn({ omitted, warnings, leased }: ImportedFile, onLeases: string): string[] {
+export function notesOn({ omitted, warnings }: ImportedFile): string[] {
   return [
     ...(omitted.length === 0 ? [] : [`Left out: ${shownName(omitted.join(', '))}.`]),
     ...warnings.map((warning) => `Warning: ${warning}`),
-    ...(leased === 0 ? [] : [onLeases]),
   ];
 }

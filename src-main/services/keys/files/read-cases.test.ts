@@ -201,10 +201,9 @@ it("warns of spaces around the keys of etcdctl's lines, and keeps them", () => {
   expect(pairs(found)[1]).toEqual(['/b ', '2 ']);
 });
 
-it('counts the keys that had a lease, and can skip them', () => {
+it('counts the keys that had a lease', () => {
   const text = `${json({ key: '/leader', value: 'n1', lease: '7a' })}\n${json({ key: '/config', value: '1' })}`;
   expect(read(text)).toMatchObject({ leased: 1, count: 2, omitted: [] });
-  expect(pairs(read(text, null, '', { skipLeased: true }))).toEqual([['/config', '1']]);
 });
 
 it('warns of a dump that is incomplete, and of a value that etcd rejects by default', () => {

@@ -76,5 +76,9 @@ function entryOf(line: number, entry: DbxEntry): ParsedEntry {
     record[name] = content;
   }
   const { modRevision, lease, ttl } = entry.metadata ?? {};
-  return recordEntry({ ...record, modRevision, lease, ttl }, line, 'jsonl');
+  return recordEntry(
+    { ...record, modRevision, lease: Number(lease ?? 0) !== 0, ttl },
+    line,
+    'jsonl',
+  );
 }

@@ -10,6 +10,8 @@ import { MAX_PIECE_CHARS, MAX_QUOTED_LINES } from './limits.ts';
 import { type Line, linesOf } from './lines.ts';
 import { ParseError, pieceTooLarge } from './parse-error.ts';
 
+/** In an export, this line precedes the variable of a key that can expire. */
+export const LEASED_COMMENT = '# The next key has a lease.';
 const ASSIGNMENT = /^\s*(?:export\s+)?([^\s=#][^\s=]*)\s*=/;
 /** How a shell writes an apostrophe inside single quotes. */
 const APOSTROPHE = /^(?:\\'|"'")'/;
@@ -19,8 +21,11 @@ export function* readEnv(text: Iterable<string>): Generator<ParsedEntry & { isMu
   /** Lines that were read for an invalid value and are read again as assignments, the next one last. */
   const unread: Line[] = [];
   const next = (): Line | undefined => unread.pop() ?? source.next().value ?? undefined;
+  let leasedLine = 0;
   for (let one = next(); one !== undefined; one = next()) {
     const { line } = one;
+    if (one.text.trim() === LEASED_COMMENT) leasedLine = line + 1;
+    const mark = line === leasedLine && { isLeased: true };
     const [start, name] = ASSIGNMENT.exec(one.text) ?? [];
     if (start === undefined || name === undefined) {
       if (!/^\s*(?:#|$)/.test(one.text))
@@ -30,7 +35,8 @@ export function* readEnv(text: Iterable<string>): Generator<ParsedEntry & { isMu
     const rest = one.text.slice(start.length);
     if (!/^\s*["'`]/.test(rest)) {
       const comment = rest.search(/\s#/);
-      yield textEntry(line, name, rest.slice(0, comment < 0 ? undefined : comment).trim());
+      const unquoted = rest.slice(0, comment < 0 ? undefined : comment).trim();
+      yield { ...textEntry(line, name, unquoted), ...mark };
       continue;
     }
     const taken: Line[] = [];
@@ -42,7 +48,11 @@ export function* readEnv(text: Iterable<string>): Generator<ParsedEntry & { isMu
       return more?.text;
     });
     if (typeof value === 'string') {
-      yield { ...textEntry(line, name, value), ...(taken.length > 0 && { isMultiline: true }) };
+      yield {
+        ...textEntry(line, name, value),
+        ...mark,
+        ...(taken.length > 0 && { isMultiline: true }),
+      };
     } else {
       yield { line, message: value.message };
       for (const again of taken.reverse()) unread.push(again);

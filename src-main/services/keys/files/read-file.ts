@@ -32,7 +32,6 @@ export interface ReadingJob {
   /** Prepended to each key. */
   prefix: Uint8Array;
   encoding?: ImportEncoding | undefined;
-  skipLeased?: boolean | undefined;
 }
 
 export interface ReadFile extends ImportedFile {
@@ -74,10 +73,10 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
         detector.add(one);
         notes.inspect(one);
         if (file.encoding === job.encoding) found.example ??= encodingExample(one);
-        if (!(one.isLeased && job.skipLeased)) writer.add(one);
+        writer.add(one);
       }
     }
-    const isBarren = writer.count + writer.faultCount + notes.leased === 0;
+    const isBarren = writer.count + writer.faultCount === 0;
     // An export of no keys is valid, but a file whose content was all skipped is not.
     if (isBarren && notes.hasLeftOutContent)
       writer.add({ line: 1, message: importsMessage('noKeys').text });

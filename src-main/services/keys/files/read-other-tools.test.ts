@@ -182,12 +182,10 @@ describe('an etcdctl dump with hexadecimal keys', () => {
 });
 
 describe('a bundle of dbx', () => {
-  it('can leave out the keys that had a lease, whether its ID is a number or a string', () => {
+  it('counts the keys that had a lease, whether its ID is a number or a string', () => {
     const leases = [{ lease: 0 }, { lease: '0' }, { lease: null }, { lease: 7 }, { lease: '7' }];
     const entries = leases.map((metadata, i) => dbxEntry(`/${i}`, 'x', metadata));
-    const file = read(bundle(entries), null, '', { skipLeased: true });
-    expect(file.leased).toBe(2);
-    expect(file.keys.map(({ key }) => key)).toEqual(['/0', '/1', '/2']);
+    expect(read(bundle(entries)).leased).toBe(2);
   });
 
   it('is recognized on one line, with its entries first', () => {

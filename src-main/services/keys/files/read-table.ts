@@ -3,7 +3,14 @@ import { displayText } from '#common/escapes.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { ALIGNED, alignedLayout, alignedRows } from './aligned-rows.ts';
-import { base64Bytes, leftOut, type Parsed, type ParsedEntry, textEntry } from './entry.ts';
+import {
+  base64Bytes,
+  leftOut,
+  type Parsed,
+  type ParsedEntry,
+  textEntry,
+  withLeaseId,
+} from './entry.ts';
 import { linesOf } from './lines.ts';
 import { ParseError } from './parse-error.ts';
 import { linesInsideCells } from './quoted-cells.ts';
@@ -24,6 +31,8 @@ import type { TextFile } from './text.ts';
 const DELIMITERS = [',', ';', '\t', '|'];
 /** The rows that determine the delimiter and the header, which may follow a title. */
 const SAMPLE_ROWS = 10;
+/** The last cell of our export: the columns that are base64, and the mark of a key that can expire. */
+const ROW_NOTES = /^(key value|key|value)? ?(ephemeral|lease=([0-9a-f]+))?$/;
 
 export interface TableShape {
   /** Has a trailing space if one always follows. */
@@ -202,10 +211,11 @@ function entryOf(
   );
   if (value === undefined) return { line, message: keysMessage('pairExpected').text };
   const entry = textEntry(line, key, value);
-  const packed = cells[columns.base64]?.trim() ?? '';
-  if ('message' in entry || packed === '') return entry;
+  const notes = cells[columns.base64]?.trim() ?? '';
+  if ('message' in entry || notes === '') return entry;
+  const [, packed = '', mark, id] = ROW_NOTES.exec(notes) ?? [];
   // Anything else in this column is the rest of a value with an unquoted delimiter.
-  if (!/^(key|value|key value)$/.test(packed)) {
+  if (packed === '' && mark === undefined) {
     return { line, message: importsMessage('rowTooWide', { n, max: n - 1 }).text };
   }
   const bytes = {
@@ -215,7 +225,8 @@ function entryOf(
   for (const part of [bytes.key, bytes.value]) {
     if (typeof part === 'string') return { line, message: part };
   }
-  return { ...entry, ...(bytes as { key: Buffer; value: Buffer }) };
+  const decoded = { ...entry, ...(bytes as { key: Buffer; value: Buffer }) };
+  return mark === undefined ? decoded : withLeaseId({ ...decoded, isLeased: true }, id);
 }
 
 /** Removes the apostrophe that escapes a formula. */

@@ -77,9 +77,8 @@ it('writes each JSON line as JSON.stringify would, with base64 for other bytes t
     expect(write([kv(`/${text}`, text)])).toBe(`${line}\n`);
   }
   const binary = { ...kv('', Buffer.of(0xff)), key: Buffer.of(0xfe), lease: -1n, modRevision: 0 };
-  expect(write([binary])).toBe(
-    '{"keyBase64":"/g==","valueBase64":"/w==","lease":"ffffffffffffffff"}\n',
-  );
+  expect(write([binary])).toBe('{"keyBase64":"/g==","valueBase64":"/w==","ephemeral":true}\n');
+  expect(write([{ ...binary, modRevision: 2 }])).toContain('"/w==","lease":"ffffffffffffffff",');
 });
 
 it('writes one JSON array from pages of any size', () => {

@@ -10,6 +10,7 @@ import { failure } from '../../shared/errors.ts';
 import { leaseToHex } from '../../shared/ids.ts';
 import { asText } from './as-text.ts';
 import { toYaml } from './key-yaml.ts';
+import { LEASED_COMMENT } from './read-env.ts';
 import { isFormula } from './read-table.ts';
 import { createJsonWriter, type KeyWriter } from './write-json.ts';
 
@@ -33,25 +34,34 @@ function eachRow(write: (kv: KeyValue) => string): KeyWriter['write'] {
   return (rows) => rows.map(write).join('');
 }
 
-function fieldsOf(kv: KeyValue): Record<string, string | number> {
+function fieldsOf(kv: KeyValue): Record<string, string | number | boolean> {
   const { createRevision, modRevision, version } = kv;
-  const lease = leaseToHex(kv.lease);
   return {
     ...asText('key', kv.key),
     ...asText('value', kv.value),
-    ...(lease === null ? {} : { lease }),
+    ...leaseFields(kv),
     // Keys of ZooKeeper and Consul have no revisions.
     ...(modRevision === 0 ? {} : { createRevision, modRevision, version }),
   };
 }
 
+/** The lease of a key of ZooKeeper or Consul is only a mark. */
+function leaseFields({ lease, modRevision }: KeyValue): Record<string, string | true> {
+  const id = leaseToHex(lease);
+  if (id === null) return {};
+  return modRevision === 0 ? { ephemeral: true } : { lease: id };
+}
+
 /**
  * Formats a CSV row. Bytes that a spreadsheet would drop or alter are base64-encoded, and the last cell lists those
- * columns.
+ * columns, followed by `lease=ID` or `ephemeral` for a key that can expire.
  */
-function toRow({ key, value }: KeyValue): string {
-  const packed = [isCell(key) ? '' : 'key', isCell(value) ? '' : 'value'].join(' ').trim();
-  const cells = [toCell(key), toCell(value), packed];
+function toRow(kv: KeyValue): string {
+  const { key, value } = kv;
+  const { lease, ephemeral } = leaseFields(kv);
+  const mark = lease ? `lease=${lease}` : ephemeral && 'ephemeral';
+  const notes = [!isCell(key) && 'key', !isCell(value) && 'value', mark].filter(Boolean).join(' ');
+  const cells = [toCell(key), toCell(value), notes];
   return `${cells.join(',')}\r\n`;
 }
 
@@ -81,7 +91,7 @@ class EnvWriter {
   }
 
   /** Throws FailedPrecondition for a key that cannot be a variable. */
-  readonly write = ({ key, value }: KeyValue): string => {
+  readonly write = ({ key, value, lease }: KeyValue): string => {
     const rest = key.subarray(this.#folder.length).toString();
     const name = rest
       .replace(/^\W+/, '')
@@ -94,7 +104,8 @@ class EnvWriter {
       throw noVariable(keysMessage('variableNotText', { key: `${key}` }));
     if (value.includes('\r'))
       throw noVariable(importsMessage('variableHasReturn', { key: `${key}` }));
-    return `${name}=${quoted(value.toString())}\n`;
+    const mark = lease === 0n ? '' : `${LEASED_COMMENT}\n`;
+    return `${mark}${name}=${quoted(value.toString())}\n`;
   };
 }
 

@@ -12,14 +12,14 @@ import type { BulkKind } from './bulk-model.svelte.ts';
 interface Props {
   check: BulkCheck;
   kind: BulkKind;
-  skipsLeased: boolean;
+  includesLeased: boolean;
   /** The keys get a lease, which deletes them when it expires. */
   getsLease: boolean;
   /** The formatted TTL of that lease, if it is a new one. */
   ttl: string | null;
 }
 
-const { check, kind, skipsLeased, getsLease, ttl }: Props = $props();
+const { check, kind, includesLeased, getsLease, ttl }: Props = $props();
 const w = useMessages(keysBulkMessages);
 
 const does = $derived.by(() => {
@@ -30,12 +30,11 @@ const does = $derived.by(() => {
   if (ttl !== null) return w('willExpire', { n, time: ttl });
   return w(getsLease ? 'willAttach' : 'willLease', { n });
 });
-const leased = $derived(kind === 'copy' && !skipsLeased ? (check.permanent ?? 0) : check.onLease);
+const leased = $derived(kind === 'copy' ? (check.leased ?? 0) : check.onLease);
 const leases = $derived.by(() => {
   const n = formatInteger(leased);
-  if (skipsLeased) return w('leasesSkipped', { n });
   if (kind === 'delete') return w('leasesDelete', { n });
-  if (kind === 'copy') return w('leasesCopy', { n });
+  if (kind === 'copy') return w(includesLeased ? 'leasesCopy' : 'leasesSkipped', { n });
   return kind === 'move' ? w('leasesMove', { n }) : w('leasesLease', { n });
 });
 const { sample, outdated = 0 } = $derived(check);
@@ -80,12 +79,9 @@ const columns: Columns<BulkSample> = $derived([
         {#if outdated > 0}<p>{w('outdated', { n: outdated })}</p>{/if}
       </dd>
     {/if}
-    {#if leased > 0 || check.detached}
+    {#if leased > 0}
       <dt>{w('rowLeases')}</dt>
-      <dd class:t-warn={check.permanent || check.detached} data-testid="bulk-leases">
-        {#if leased > 0}<p>{leases}</p>{/if}
-        {#if check.detached}<p>{w('detached', { n: check.detached })}</p>{/if}
-      </dd>
+      <dd class:t-warn={kind === 'copy'} data-testid="bulk-leases">{leases}</dd>
     {/if}
     <dt>{w('rowUndo')}</dt>
     <dd>{w(getsLease ? 'undoUntilExpiry' : 'undoText')}</dd>

@@ -145,10 +145,10 @@ $effect(() => {
       >{w('replace')}</Checkbox>
       {#if model.kind === 'copy'}
         <Checkbox
-          bind:checked={model.skipLeased}
-          testid="bulk-skip-leased"
+          bind:checked={model.includesLeased}
+          testid="bulk-include-leased"
           onchange={() => model.edited()}
-        >{w('skipLeased')}</Checkbox>
+        >{w('includeLeased')}</Checkbox>
       {/if}
     {:else if model.kind === 'lease'}
       <div data-autofocus>
@@ -173,7 +173,7 @@ $effect(() => {
     <BulkCheckTable
       {check}
       kind={model.kind}
-      skipsLeased={model.kind === 'copy' && model.skipLeased}
+      includesLeased={model.includesLeased}
       getsLease={model.isExpiry}
       ttl={time}
     />

@@ -4,6 +4,7 @@ import { onDestroy, type Snippet, tick, untrack } from 'svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import KeyName from '#components/KeyName.svelte';
 import Notice from '#components/Notice.svelte';
@@ -49,8 +50,13 @@ const nameStart = untrack(() => {
 const isDetaching = $derived(
   kind === 'lease' && change.ttl.trim() === '' && change.lease.trim() === '',
 );
+const needsConsent = $derived(
+  kind === 'copy' && Boolean(lease || change.includesLeased || obstacle === 'leased'),
+);
 const isValid = $derived(
-  change.problem === null && (kind === 'lease' ? !isDetaching : change.to !== ''),
+  change.problem === null &&
+    (!needsConsent || change.includesLeased) &&
+    (kind === 'lease' ? !isDetaching : change.to !== ''),
 );
 const submitLabel = $derived(w(change.lease === '' ? `submit_${kind}` : 'attach'));
 /** `raftdeck keys lease` grants no lease. */
@@ -130,11 +136,15 @@ function submit(event?: SubmitEvent): void {
       {#if secondsLeft !== null}
         <p class="sm" data-testid="one-key-expiry">{w('expiresIn', { time: formatTtl(secondsLeft, app.i18n.language) })}</p>
       {/if}
-      {#if lease}<p class="sm dim" data-testid="one-key-leased">{w(`leased_${kind}`)}</p>{/if}
+      {#if needsConsent}
+        <Checkbox bind:checked={change.includesLeased} testid="one-key-leased" onchange={() => change.edited()}>{w('leased_copy')}</Checkbox>
+      {:else if lease}
+        <p class="sm dim" data-testid="one-key-leased">{w(`leased_${kind}`)}</p>
+      {/if}
     {/if}
     {#if obstacle === 'exists'}
       <Notice tone="warn" testid="one-key-exists">
-        {w(change.check?.detached ? 'existsWithLease' : 'exists')}
+        {w('exists')}
         {#snippet action()}
           <Button size="sm" variant="danger" testid="one-key-overwrite" onclick={() => change.run()}>{w('overwrite')}</Button>
         {/snippet}

@@ -23,7 +23,7 @@ export class BulkModel extends ChangeRun<BulkCheck> {
   from = $state('');
   to = $state('');
   replace = $state(false);
-  skipLeased = $state(false);
+  includesLeased = $state(false);
   lease = $state('');
   /** The TTL of a new lease, as typed. */
   ttl = $state('');
@@ -86,7 +86,7 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     }
     const [from, to] = [typedBytes(this.from), typedBytes(this.to)];
     const renaming = { from, to, replace: this.replace };
-    if (kind === 'copy' && this.skipLeased) return { kind, ...renaming, skipLeased: true };
+    if (kind === 'copy' && this.includesLeased) return { kind, ...renaming, includesLeased: true };
     return { kind, ...renaming };
   }
 

@@ -4,7 +4,7 @@ import { type BulkKind, BulkModel } from './bulk-model.svelte.ts';
 
 /** Why a change that was submitted has not been made, although no request has failed. */
 export type Obstacle =
-  'exists' | 'forbidden' | 'same' | 'missing' | 'modified' | 'leaseEnded' | 'tooLarge';
+  'exists' | 'forbidden' | 'same' | 'leased' | 'missing' | 'modified' | 'leaseEnded' | 'tooLarge';
 
 /**
  * Renames or duplicates one key, or sets its lease. It is the bulk operation, with its conditions and its undo, but the
@@ -45,6 +45,7 @@ export class OneKeyChange extends BulkModel {
     if (this.denial !== null) return check.forbidden && this.kind !== 'lease' ? 'forbidden' : null;
     if (check.replaces > 0) return 'exists';
     if (check.changes > 0) return null;
+    if (check.leased) return 'leased';
     return check.missing ? 'missing' : 'same';
   }
 

@@ -90,9 +90,11 @@ test.each([
   expect(await find('one-key-ttl')).toHaveProperty('value', expected);
 });
 
-test('a duplicate says that it has no lease, and is opened', async () => {
-  const { served, model, name, done, find } = await started('copy', 1n);
-  expect((await find('one-key-leased')).textContent).toContain('no lease');
+test('a key with a lease is duplicated only on request, and its copy is opened', async () => {
+  const { served, model, name, done, find, type } = await started('copy', 1n);
+  await type('one-key-name', '/app/c');
+  expect((await find('one-key-submit')).getAttribute('aria-disabled')).toBe('true');
+  (await find('one-key-leased')).click();
   await name('/app/c');
   await done();
   expect([served.stored('/app/a')?.lease, served.stored('/app/c')]).toEqual([

@@ -5,6 +5,7 @@ import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import CancelButton from '#components/controls/CancelButton.svelte';
+import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
@@ -45,9 +46,12 @@ const mark = new Latest(async () =>
 );
 const isTerminating = $derived(mark.value === 'marked');
 const canRun = $derived(plan.canRun && (!isObject || mark.value !== undefined) && !isTerminating);
-const action = $derived(
-  putIf(old.key, old.value, newest?.modRevision ?? 0, newest ? { ignoreLease: true } : {}),
-);
+const lease = $derived(plan.written?.lease ?? null);
+const action = $derived.by(() => {
+  const isKept = lease === (newest?.lease ?? null);
+  const options = isKept || lease === null ? { ignoreLease: Boolean(newest) } : { lease };
+  return putIf(old.key, old.value, newest?.modRevision ?? 0, options);
+});
 
 const side = ({ key, value }: KeyDetail) => ({ clusterId, key, value });
 // Later writes have their own diff, so this one stays still while it is being read.
@@ -84,8 +88,12 @@ async function run(over: 'first' | 'newest'): Promise<void> {
   {:else}
     {#if newest === null}<p>{w('restoreNew')}</p>{/if}
     {#if mark.value === 'unknown'}<Notice tone="warn">{kubernetesText('maybeTerminating', { n: 1 })}</Notice>{/if}
-    {#if plan.old.lease !== null && (newest?.lease ?? null) === null}
-      <Notice tone="warn" testid="past-lease-dropped">{w('leaseDropped')}</Notice>
+    {#if plan.written?.needsConsent}
+      <Checkbox checked={plan.includesLeased} testid="past-leased" onchange={(isOn) => (plan.includesLeased = isOn)}>
+        {w(lease === null ? 'withoutLease' : 'onOtherLease')}
+      </Checkbox>
+    {:else if lease !== null && lease !== newest?.lease}
+      <p data-testid="past-lease-back">{w('leaseBack')}</p>
     {/if}
     <div class="diff" class:short={version.hasChanged}>
       <ValueDiff {client} {before} {after} label={w('restoreDiff')} isInline testid="past-diff" />

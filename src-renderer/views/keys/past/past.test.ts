@@ -59,6 +59,28 @@ describe('PastModel', () => {
 });
 
 describe('restoring a past value', () => {
+  it.for([
+    { isLive: true, current: null, needsConsent: false, lease: '7' },
+    { isLive: true, current: '7', needsConsent: false, lease: undefined },
+    { isLive: true, current: '8', needsConsent: true, lease: undefined },
+    { isLive: false, current: null, needsConsent: true, lease: undefined },
+  ])('writes a value that had a lease: %o', async ({ isLive, current, needsConsent, lease }) => {
+    const leases: unknown[] = [];
+    const fake = new FakeClient();
+    fake.answer('leases.ttl', () => (isLive ? { ttl: 5, grantedTtl: 10 } : null));
+    fake.answer('keys.get', () =>
+      current === null ? null : { ...detail('new', 9), lease: current },
+    );
+    fake.answer('keys.put', (input) => ({ revision: leases.push(input.lease) }));
+    const plan = new RestorePlan(fake.client, 'c1', { ...detail('old', 4), lease: '7' }, 5);
+    await plan.version.read();
+    await expect.poll(() => plan.written).toBeDefined();
+    expect(plan.canRun).toBe(!needsConsent);
+    plan.includesLeased = needsConsent;
+    await plan.run();
+    expect(leases).toEqual([lease]);
+  });
+
   it('overwrites only the displayed version, and shows the newer one on a conflict', async () => {
     let now: KeyDetail | null = detail('new\n', 9);
     const puts: unknown[][] = [];

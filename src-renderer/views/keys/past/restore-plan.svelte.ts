@@ -1,5 +1,6 @@
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+import { ContractCallError, type ContractClient } from '#api/client.ts';
+import { type WrittenLease, writtenLease } from '#common/leases/written-lease.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { equalBytes } from '#lib/bytes.ts';
 import { ReplacedVersion } from '../replaced-version.svelte.ts';
@@ -14,11 +15,36 @@ export class RestorePlan {
   undoId: string | undefined;
   /** The version that the restore has replaced. */
   replaced: KeyDetail | null = null;
+  includesLeased = $state(false);
+  /** The lease of the past value if it still lives, and undefined until that is known. */
+  #liveLease = $state<string | null>();
 
   constructor(client: ContractClient, clusterId: string, old: KeyDetail, revision: number) {
     this.version = new ReplacedVersion(client, clusterId, old.key);
     this.old = old;
     this.revision = revision;
+    const { lease: id } = old;
+    if (id === null) this.#liveLease = null;
+    else {
+      // A lease that cannot be read counts as ended. Reading the key reports the error.
+      void client
+        .call('leases.ttl', { clusterId, id })
+        .catch(() => null)
+        .then((time) => (this.#liveLease = time && id));
+    }
+  }
+
+  /** The lease that a restore over the newest version writes. Undefined until that is known. */
+  get written(): WrittenLease<string | null> | undefined {
+    const { newest } = this.version;
+    return newest === undefined || this.#liveLease === undefined
+      ? undefined
+      : this.#leaseOver(newest);
+  }
+
+  #leaseOver(current: KeyDetail | null): WrittenLease<string | null> {
+    const [liveLease, currentLease] = [this.#liveLease ?? null, current?.lease ?? null];
+    return writtenLease({ hadLease: this.old.lease !== null, liveLease, currentLease });
   }
 
   get isSame(): boolean {
@@ -27,7 +53,8 @@ export class RestorePlan {
   }
 
   get canRun(): boolean {
-    return this.version.newest !== undefined && !this.isSame;
+    const { written } = this;
+    return written !== undefined && !this.isSame && (!written.needsConsent || this.includesLeased);
   }
 
   /** Writes the past value over the version that was shown first or over the newest, and returns whether it did. */
@@ -36,7 +63,12 @@ export class RestorePlan {
     const { version } = this;
     const { client, clusterId, key } = version;
     const put = async (current: KeyDetail | null) => {
+      const { lease, needsConsent } = this.#leaseOver(current);
+      // The key may have changed again since the click.
+      if (needsConsent && !this.includesLeased)
+        throw new ContractCallError('Conflict', 'the lease has changed');
       const expected = {
+        lease: lease === (current?.lease ?? null) ? undefined : lease,
         expectModRevision: current?.modRevision ?? 0,
         expectValue: current?.value,
       };

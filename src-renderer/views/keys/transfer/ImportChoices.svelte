@@ -34,6 +34,12 @@ const traits = $derived([
   ...(found.encoding === (run.encoding ?? 'utf-8') ? [] : [found.encoding.toUpperCase()]),
 ]);
 
+/** The count of the last finished preview, so that the checkbox keeps the focus while it starts the next one. */
+let leased = $state(0);
+$effect(() => {
+  if (run.check?.isDone) leased = run.check.leased ?? 0;
+});
+
 function readAs(format: ImportFormat): void {
   run.format = format;
   run.startCheck();
@@ -132,9 +138,9 @@ function putBefore(): void {
     testid="import-overwrite"
     onchange={() => run.startCheck()}
   >{w('overwrite')}</Checkbox>
-  {#if found.leased > 0}
-    <Checkbox bind:checked={run.skipLeased} testid="import-skip-leased" onchange={() => run.startCheck()}>
-      {w('skipLeased', { n: found.leased })}
+  {#if leased > 0}
+    <Checkbox bind:checked={run.includesLeased} testid="import-include-leased" onchange={() => run.startCheck()}>
+      {w('includeLeased', { n: leased })}
     </Checkbox>
   {/if}
 {/if}

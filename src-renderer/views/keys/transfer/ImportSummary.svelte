@@ -81,8 +81,10 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
       <dt>{w('rowSame')}</dt>
       <dd>{w('keys', { n: check.same })}</dd>
     {/if}
-    <dt>{w('rowLeases')}</dt>
-    <dd>{w('leases')}</dd>
+    {#if check.leased && !run.includesLeased}
+      <dt>{w('rowLeases')}</dt>
+      <dd data-testid="import-leased">{w('keys', { n: check.leased })}</dd>
+    {/if}
   </dl>
   {#if isDone}<p>{w('nothing')}</p>{/if}
   {#if check.sample.length > 0}

@@ -22,7 +22,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   /** The format that the user chose, or null to detect it. */
   format = $state<ImportFormat | null>(null);
   encoding = $state<ImportEncoding | undefined>();
-  skipLeased = $state(false);
+  includesLeased = $state(false);
   /** The result of the last format detection. */
   found = $state.raw<ImportedFile | null>(null);
   /** The prefix added to every key, as typed. */
@@ -98,7 +98,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     this.sent = 0;
     this.format = null;
     this.encoding = undefined;
-    this.skipLeased = false;
+    this.includesLeased = false;
     this.found = null;
     this.skipErrors = false;
     const { clusterId } = this;
@@ -158,7 +158,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   protected openCheck(handlers: StreamHandlers<'keys.importCheck'>): void {
-    const { clusterId, overwrite, format, encoding, skipLeased } = this;
+    const { clusterId, overwrite, format, encoding, includesLeased } = this;
     const prefix = typedBytes(this.prefix);
     const input = {
       clusterId,
@@ -167,7 +167,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       format: format ?? undefined,
       prefix,
       encoding,
-      skipLeased,
+      includesLeased,
     };
     this.task.run(this.client, 'keys.importCheck', input, {
       ...handlers,
@@ -179,8 +179,8 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   protected openRun(revision: number, handlers: StreamHandlers<'keys.importRun'>): void {
-    const { clusterId, overwrite, skipErrors, fileName } = this;
-    const choice = { overwrite, except: [...this.except], skipErrors };
+    const { clusterId, overwrite, includesLeased, skipErrors, fileName } = this;
+    const choice = { overwrite, includesLeased, except: [...this.except], skipErrors };
     const input = { clusterId, id: this.#id, ...choice, revision, fileName, stays: true };
     this.task.run(this.client, 'keys.importRun', input, handlers);
   }

@@ -38,10 +38,11 @@ export const KEYS: Record<string, Script> = {
       raftdeck keys search one --values --start /a --end /b --rev 2 --json
       raftdeck keys search absent
       raftdeck keys history /app/a --limit 5 --json --cluster dev
-      raftdeck keys copy --prefix /app/ --to /copy/ --json --cluster dev
+      raftdeck keys copy --prefix /app/ --to /copy/ --include-ephemeral --json --cluster dev
       raftdeck keys copy /piped --to /copy/a --json
       raftdeck keys copy --start /app/a --end /app/b --from /app/a --to /copy/b --overwrite --json
       raftdeck keys copy --all --to /all --dry-run --json
+      changed in stdout.0.changes stdout.0.permanent stdout.0.sample: a copy leaves out keys that have a lease
       raftdeck keys move --prefix /copy/ --to /moved/ --json --cluster dev
       raftdeck keys move --start /moved/a --end /moved/b --from /moved/a --to /piped --overwrite --json
       raftdeck keys move --all --to /all --dry-run --json
@@ -63,7 +64,8 @@ export const KEYS: Record<string, Script> = {
       raftdeck keys cancel --json --cluster dev
       raftdeck keys forget b1 --json --cluster dev
       raftdeck keys operations --json --cluster dev
-      raftdeck keys copy --from '' --to /x`,
+      raftdeck keys copy --from '' --to /x
+      changed in keys: a copy leaves out keys that have a lease`,
   },
   'folders-and-copies': {
     files: {
@@ -78,6 +80,7 @@ export const KEYS: Record<string, Script> = {
       raftdeck keys put /app/ttl soon --ttl 9000 --json
       raftdeck keys copy --prefix /app/ --to /old/ --rev 4 --skip-leased --to-cluster dev --json
       raftdeck keys copy --prefix /app/ --to /saved/ --snapshot dev.db --to-cluster dev --json
+      changed in keys stdout.0.changed: a copy leaves out keys that have a lease
       raftdeck keys copy /app/a --to /ephemeral --include-ephemeral --json
       raftdeck keys diff /app/ --to /old/ --cluster dev
       raftdeck keys diff /app/ --rev 2 --to-rev 5 --skip-leased --json
@@ -87,15 +90,18 @@ export const KEYS: Record<string, Script> = {
       raftdeck keys resume b1 --cluster dev
       raftdeck keys forget b1 --json --cluster dev
       raftdeck keys operations --edits --json
+      changed in stdout.2.changed: the copy from the snapshot has left out a key
       raftdeck backup --cluster dev --to backups --json
-      raftdeck backup --cluster dev --to backups --keep 1 --timeout 600 --json`,
+      changed in stdout.0.keys: the copy from the snapshot has left out a key
+      raftdeck backup --cluster dev --to backups --keep 1 --timeout 600 --json
+      changed in stdout.0.keys: the copy from the snapshot has left out a key`,
   },
   'watches-and-backups': {
     steps: `${DEV}${FILL}
       raftdeck keys get /app/ --prefix --json
       ${each(['list /app/', 'usage /app/', 'search tea /app/ --values --summary', 'diff /app/ --to /none/'], (command) => `raftdeck keys ${command} --prefix --json`)}
       raftdeck keys list /app/ --one-level --no-counts --json
-      raftdeck keys copy /app/b --to /kept --keep-leases --json
+      raftdeck keys copy /app/a --to /kept --keep-leases --json
       let ID 0.id
       raftdeck keys undo $ID --dry-run --json
       raftdeck leases --prefix /app/ --escapes --json --cluster dev

@@ -80,7 +80,7 @@ export async function applyDifferences(scene: Scene): Promise<void> {
   const kinds = [...COMPARE_KINDS];
   const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], keys: [] };
   const apply = async (id: string): Promise<Outcome> => {
-    const input = { id, to: 'right', selection, kinds, skipsLeased: false } as const;
+    const input = { id, to: 'right', selection, kinds } as const;
     return toOutcome(await scene.collect('compare.apply', input));
   };
   // The comparison exists only while its stream is open.

@@ -64,8 +64,7 @@ export function renameKeys(
   const to = parseArgument(flags.to, flags);
   if (isAcross) return copyAcross({ scope, from, to }, { ...flags, isCreateOnly }, output);
   const action: BulkAction = { kind, from, to, replace: flags.overwrite === true };
-  if (action.kind === 'copy' && flags.skipLeased) action.skipLeased = true;
-  if (action.kind === 'copy' && flags.keepLeases) action.keepsLeases = true;
+  if (action.kind === 'copy' && flags.includeLeased) action.includesLeased = true;
   return changeKeys(scope, action, { ...flags, isCreateOnly }, output);
 }
 
@@ -125,10 +124,9 @@ async function changeKeys(
   const isDry = flags.dryRun === true;
   return withCluster({ ...flags, keeps: !isDry }, output, async (place) => {
     const check = await checked(place, { scope, action, listsAll: listsAllKeys(flags) }, output);
-    const areSkipped = action.kind === 'copy' && action.skipLeased === true;
-    const leased = { keys: areSkipped ? check.onLease : (check.permanent ?? 0), areSkipped };
+    const leftOut = flags.includeLeased ? 0 : check.leased;
     const join = 'to' in action ? action : null;
-    const plan: Plan = { kind: action.kind, scope, check, join, leased };
+    const plan: Plan = { kind: action.kind, scope, check, join, leftOut };
     const run = reviewPlan(plan, flags, output);
     if (run === null) return EXIT_OK;
     if (check.changes > 1 && action.kind === 'delete') await confirmed(place, plan, flags, output);

@@ -10,8 +10,7 @@ import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
 import { type BulkCheck, type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import { type ImportCheck, MAX_IMPORT_CHUNK_BYTES } from '#contract/keys/transfer.ts';
 import { namedKeys } from '#services/keys/bulk/bulk-plan.ts';
-import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
-import type { ImportRules } from '#services/keys/bulk/key-import.ts';
+import { type CopyRules, destinationOf } from '#services/keys/bulk/copy-plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { nameOf } from '#services/keys/key-lookup.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
@@ -22,14 +21,10 @@ import { jsonLine } from '../read.ts';
 import { noteParentData } from '../store-reads.ts';
 import { obstaclesJson, reportObstacles } from './obstacles.ts';
 import { countKeys, type OperationPlan, runOperation } from './operation.ts';
-import { isOwnPast } from './own-past.ts';
 import { listsAllKeys, notesOf, type Plan, type PlanFlags, reviewPlan } from './plan-report.ts';
 import { StatusLine } from './status-line.ts';
 
 export interface CopyAcrossFlags extends SecondClusterFlags, PlanFlags {
-  skipLeased?: true;
-  keepLeases?: true;
-  includeEphemeral?: true;
   overwrite?: true;
 }
 
@@ -43,8 +38,6 @@ interface Copy {
 interface Staged {
   scanned: number;
   onLease: number;
-  /** The leases of the staged keys. */
-  leases: Set<string>;
   missing: number;
   /** See `BulkCheck`. */
   unjoined?: Uint8Array | undefined;
@@ -55,30 +48,17 @@ type StagedFile = Staged & { id: string; name: string } & Pick<
     'details' | 'onError'
   >;
 
-export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): Promise<number> {
-  return withBothClusters(given, { keeps: given.dryRun !== true }, output, async (from, to) => {
+export function copyAcross(copy: Copy, flags: CopyAcrossFlags, output: Output): Promise<number> {
+  return withBothClusters(flags, { keeps: flags.dryRun !== true }, output, async (from, to) => {
     const { product } = from;
     if (to.product !== undefined) {
       const hint = 'name an etcd cluster in --to-cluster or --to-endpoints';
       throw new UsageError(`${PRODUCT_NAMES[to.product]} connections are read-only`, hint);
     }
-    const flags =
-      product && !given.includeEphemeral ? { ...given, skipLeased: true as const } : given;
     const withFile = <T>(work: (file: StagedFile) => Promise<T>) =>
       withStaged({ from, to }, copy, flags, output, work);
-    const keepsNames = product === undefined && equalBytes(copy.from, copy.to);
-    const source = { scope: copy.scope, revision: flags.rev ?? 0 };
-    const run = async (file: StagedFile) => {
-      const rules = {
-        overwrite: flags.overwrite === true,
-        keepsLeases: flags.keepLeases ?? (keepsNames && from === to),
-        isOwnPast:
-          keepsNames &&
-          file.leases.size > 0 &&
-          (await isOwnPast({ from, to }, source, file.leases)),
-      };
-      return write(to, file, { ...copy, rules }, flags, output);
-    };
+    const rules = { overwrite: flags.overwrite === true, includesLeased: flags.includeLeased };
+    const run = (file: StagedFile) => write(to, file, { ...copy, rules }, flags, output);
     if (product === undefined) return withFile(run);
     const found = await reportObstacles(from, product, copy.scope, flags, output);
     if (product === 'zookeeper') await noteParentData(from, copy.scope, output);
@@ -93,14 +73,14 @@ export function copyAcross(copy: Copy, given: CopyAcrossFlags, output: Output): 
     const code = await withFile((file) => run({ ...file, details, onError }));
     if (flags.dryRun === true) return isPartial ? EXIT_FAILURE : code;
     // The source is read again, so that the comparison also finds what changed during the copy.
-    const { adds, changes, same, total } = await withFile(({ id }) =>
-      compare(to, id, { overwrite: true, keepsLeases: true }, output),
+    const { adds, changes, same, unreadable } = await withFile(({ id }) =>
+      compare(to, id, { ...rules, overwrite: true }, output),
     ).catch((error: unknown) => {
       throw errors[0] ?? error;
     });
     output.err(`Compared with the source: ${same} equal, ${changes} different, ${adds} missing.\n`);
     if (errors.length > 0) throw errors[0];
-    return same === total && !isPartial ? code : EXIT_FAILURE;
+    return adds + changes === 0 && !unreadable && !isPartial ? code : EXIT_FAILURE;
   });
 }
 
@@ -132,21 +112,26 @@ async function stage(
   flags: CopyAcrossFlags,
   output: Output,
 ): Promise<Staged> {
-  const staged: Staged = { scanned: 0, onLease: 0, leases: new Set(), missing: 0 };
+  const staged: Staged = { scanned: 0, onLease: 0, missing: 0 };
   const unseen = namedKeys(copy.scope);
+  // Only the past of the same keys can get its leases back. The target checks whether it has them.
+  const isRestore =
+    (flags.snapshot !== undefined || Boolean(flags.rev)) && equalBytes(copy.from, copy.to);
   const status = new StatusLine(output);
   for await (const { rows, remaining } of readRows(source, copy.scope, flags.rev ?? 0)) {
     status.show('Reading', staged.scanned, staged.scanned + remaining);
     staged.scanned += rows.length;
     for (const { key } of rows) unseen.delete(nameOf(key));
     staged.onLease += rows.filter((row) => row.isLeased).length;
-    const copied = rows.filter((row) => !(row.isLeased && flags.skipLeased));
-    for (const { lease } of copied) if (lease !== undefined) staged.leases.add(lease);
-    staged.unjoined ??= copied
+    staged.unjoined ??= rows
       .map(({ key }) => renamed(key, copy))
       .find((key) => lacksSeparator(copy, key));
-    const lines = copied.map(({ key, value, lease }) =>
-      jsonLine({ ...asText('key', renamed(key, copy)), ...asText('value', value), lease }),
+    const lines = rows.map(({ key, value, isLeased, lease }) =>
+      jsonLine({
+        ...asText('key', renamed(key, copy)),
+        ...asText('value', value),
+        lease: isRestore ? lease : isLeased || undefined,
+      }),
     );
     const bytes = Buffer.from(lines.join(''));
     for (let at = 0; at < bytes.length; at += MAX_IMPORT_CHUNK_BYTES) {
@@ -169,7 +154,7 @@ function renamed(key: Uint8Array, copy: Copy): Buffer {
 async function compare(
   { client, clusterId }: Target,
   id: string,
-  rules: ImportRules & { listsAll?: boolean },
+  rules: CopyRules & { listsAll?: boolean },
   output: Output,
 ): Promise<ImportCheck> {
   const status = new StatusLine(output);
@@ -190,24 +175,21 @@ async function compare(
 async function write(
   target: Target,
   file: StagedFile,
-  { rules, ...copy }: Copy & { rules: ImportRules },
+  { rules, ...copy }: Copy & { rules: CopyRules },
   flags: CopyAcrossFlags,
   output: Output,
 ): Promise<number> {
-  const { id, name, details, onLease, onError } = file;
+  const { id, name, details, onError } = file;
   const listsAll = listsAllKeys(flags);
   const compared = await compare(target, id, { ...rules, listsAll }, output);
   warnOfTerminating(compared, output);
   const check = asBulkCheck(compared, file, copy, listsAll);
-  const keys = onLease - (compared.stillLeased ?? 0);
-  // The obstacles of ZooKeeper and Consul already name the keys that can expire.
-  const leased = details ? undefined : { keys, areSkipped: flags.skipLeased === true };
   const plan: Plan = {
     kind: 'copy',
     scope: copy.scope,
     check,
     join: copy,
-    leased,
+    leftOut: rules.includesLeased ? 0 : check.leased,
     isAcross: true,
     details,
   };
@@ -245,7 +227,7 @@ function asBulkCheck(
     ...counts,
     total: scanned,
     revision,
-    detached: check.detached || undefined,
+    leased: check.leased || undefined,
     missing: missing || undefined,
     unjoined,
     sample,

@@ -1,6 +1,6 @@
 /** Runs one table of cases through every way to copy keys. */
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CompareKind } from '#contract/compare/kinds.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
@@ -18,13 +18,15 @@ const CASES: Case[] = [
   ['new', 'old', '', 'old', 1],
   ['new', 'new', '', 'new', 0],
   ['new', 'old', '--overwrite', 'new', 0],
-  ['new', 'old*', '--overwrite', 'new', 0],
+  ['new', 'old*', '--overwrite', 'new*', 0],
   ['new', 'old*', '--overwrite --keep-leases', 'new*', 0],
-  ['new*', '', '', 'new', 0],
-  ['new*', 'old*', '--overwrite', 'new', 0],
-  ['new*', 'old', '--overwrite --skip-leased', 'old', 0],
-  ['new', 'new*', '', 'new*', 1],
-  ['new', 'new*', '--overwrite', 'new', 0],
+  ['new*', '', '', '', 1],
+  ['new*', '', '--include-leased', 'new', 0],
+  ['new*', 'old*', '--overwrite', 'old*', 1],
+  ['new*', 'old*', '--overwrite --include-leased', 'new*', 0],
+  ['new*', 'old', '--overwrite --skip-leased', 'old', 1],
+  ['new', 'new*', '', 'new*', 0],
+  ['new', 'new*', '--overwrite', 'new*', 0],
 ];
 
 describe.runIf(hasEtcd)('a copy', () => {
@@ -80,16 +82,13 @@ describe.runIf(hasEtcd)('a copy', () => {
     };
     const kinds: CompareKind[] = flags.includes('--overwrite') ? ['left', 'changed'] : ['left'];
     const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], keys: [] };
-    const leases = {
-      skipsLeased: flags.includes('--skip-leased'),
-      keepsLeases: flags.includes('--keep-leases') || undefined,
-    };
+    const includesLeased = flags.includes('--include-leased');
     await app.client.follow('compare.run', sides, async ({ id, isDone }) => {
       if (!isDone) return false;
       await app.client
         .follow(
           'compare.apply',
-          { clusterId, id, to: 'right', kinds, selection, ...leases },
+          { clusterId, id, to: 'right', kinds, selection, includesLeased },
           () => false,
         )
         // The dialog disables its button if there is nothing to write.
@@ -109,7 +108,7 @@ describe.runIf(hasEtcd)('a copy', () => {
         const plan = JSON.parse((await copy(`${line} --dry-run --json`)).stdout);
         const { stdout, stderr, ...result } = await copy(line);
         expect([await stateOf('/c/x'), result.code], route).toEqual([after, code]);
-        reports.push([{ ...plan, revision: 0, permanent: 0 }, stdout, stderr.split('To undo')[0]]);
+        reports.push([{ ...plan, revision: 0 }, stdout, stderr.split('To undo')[0]]);
         expect(reports.at(-1), route).toEqual(reports[0]);
       }
       // A comparison does not list equal values.
@@ -173,7 +172,6 @@ describe.runIf(hasEtcd)('a copy', () => {
     const file = join(dataDir, 'past.db');
     const restore = (...flags: string[]) =>
       run('keys', 'copy', '--prefix=/pg/', `--snapshot=${file}`, ...flags);
-    const leader = { key: Buffer.from('/pg/leader'), value: Buffer.from('one') };
     beforeAll(async () => {
       await set('/pg/leader', 'one*');
       await set('/pg/member', 'old*');
@@ -181,33 +179,15 @@ describe.runIf(hasEtcd)('a copy', () => {
       etcdctl('--endpoints', member.clientUrl, 'snapshot', 'save', file);
     });
 
-    it('of the same cluster keeps the leases of the keys that had one', async () => {
+    it('of the same cluster keeps the leases of the overwritten keys', async () => {
       expect(await restore('--to-cluster=one')).toMatchObject({ code: 0 });
       await set('/pg/member', 'new*');
       await set('/pg/config', 'bad*');
       const { stdout, stderr } = await restore('--to-cluster=one', '--overwrite');
       expect(stdout).toBe('2 keys copied\n');
-      expect(stderr).not.toContain('will not expire');
+      expect(stderr).not.toContain('with a lease');
       const states = await Promise.all(['/pg/leader', '/pg/member', '/pg/config'].map(stateOf));
-      expect(states).toEqual(['one*', 'old*', 'good']);
-    });
-
-    it('of the same cluster keeps a lease that was granted later', async () => {
-      await set('/pg/member', '');
-      await etcd.put({ ...leader, lease: (await etcd.leaseGrant({ ID: 2n, TTL: 3_600 })).ID });
-      await restore('--to-cluster=one', '--overwrite');
-      expect(await stateOf('/pg/leader')).toBe('one*');
-    });
-
-    it('of another cluster is permanent', async () => {
-      const other = await startMember('etcd');
-      const connection = new EtcdConnection([other.clientUrl]);
-      onTestFinished(() => other.dispose());
-      onTestFinished(() => connection.dispose());
-      await connection.leaseGrant({ ID: 3n, TTL: 3_600 });
-      await connection.put({ ...leader, lease: 3n });
-      await restore(`--to-endpoints=${other.clientUrl}`, '--overwrite');
-      expect((await connection.range({ key: leader.key })).kvs).toMatchObject([{ lease: 0n }]);
+      expect(states).toEqual(['one*', 'old*', 'good*']);
     });
   });
 

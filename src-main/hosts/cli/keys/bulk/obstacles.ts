@@ -9,7 +9,7 @@ import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { StatusLine } from './status-line.ts';
 
 const MAX_SHOWN = 5;
-const LEFT_OUT = 'not copied, unless you add --include-ephemeral; the copies would never expire';
+const LEFT_OUT = 'not copied, unless you add --include-leased; the copies would never expire';
 
 const TEXTS: Readonly<Record<ObstacleKind, [title: string, outcome: string]>> = {
   unreadable: ['Unreadable subtrees', 'not copied; use a login or token that may read them'],
@@ -31,7 +31,7 @@ export async function reportObstacles(
   { client, clusterId }: Target,
   product: StoreProduct,
   scope: BulkScope,
-  flags: EscapeOptions & { skipLeased?: boolean },
+  flags: EscapeOptions & { includeLeased?: true },
   output: Output,
 ): Promise<Obstacles['found']> {
   const status = new StatusLine(output);
@@ -47,7 +47,7 @@ export async function reportObstacles(
     if (count === 0) continue;
     const [title, usual] = TEXTS[kind];
     const outcome =
-      usual === LEFT_OUT && !flags.skipLeased ? 'copied as keys that never expire' : usual;
+      usual === LEFT_OUT && flags.includeLeased ? 'copied as keys that never expire' : usual;
     const keys = sample.slice(0, MAX_SHOWN).map((key) => `  ${formatBytes(key, flags)}\n`);
     output.err(
       `${title} (${count}): ${outcome}.\n${keys.join('')}${count > keys.length ? '  …\n' : ''}`,

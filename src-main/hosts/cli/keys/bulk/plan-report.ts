@@ -27,6 +27,7 @@ export interface PlanFlags extends EscapeOptions {
   json?: true;
   dryRun?: true;
   rev?: number;
+  includeLeased?: true;
   /** Only an empty --from selected the keys, as an unset variable would. */
   isCreateOnly?: boolean;
 }
@@ -37,8 +38,8 @@ export interface Plan {
   check: BulkCheck;
   /** The prefixes of a copy or a move. */
   join?: PrefixJoin | null;
-  /** The source keys with a lease, which a copy either skips or makes permanent. */
-  leased?: { keys: number; areSkipped: boolean } | undefined;
+  /** The number of keys that are left out because they had a lease. */
+  leftOut?: number | undefined;
   /** The source is read separately, so the revision of the check is only that of the destination. */
   isAcross?: true;
   /** Additional fields for --json. */
@@ -77,8 +78,18 @@ export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): Operat
   // Scripts delete a folder together with its optional parent key, as in `/app --prefix /app/`.
   const mayBeMissing = kind === 'delete' && scope.kind === 'several';
   const skipped = check.occupied + (mayBeMissing ? 0 : (check.missing ?? 0));
-  return { total: check.changes * places, places, done: DONE[kind], skipped, details };
+  const total = check.changes * places;
+  const failed = skipped + failingLeftOut(plan.leftOut, check.changes + check.same);
+  return { total, places, done: DONE[kind], skipped: failed, details };
 }
+
+/** Leaving out keys with a lease is the usual outcome, and fails a command only if no other key is written or up to date. */
+export function failingLeftOut(leftOut: number | undefined, others: number): number {
+  return others === 0 ? (leftOut ?? 0) : 0;
+}
+
+export const LEFT_OUT_NOTE =
+  'Skipped % with a lease. Add --include-leased to write such keys; new ones will never expire.';
 
 export function planText(plan: Plan, escaping: EscapeOptions): string {
   const { changes, occupied, sample, revision } = plan.check;
@@ -102,19 +113,13 @@ function planJson({ check, details }: Plan): string {
 
 /** Describes the keys that the operation overwrites or skips. */
 export function notesOf(plan: Plan): string {
-  const { replaces, detached, occupied, same, missing } = plan.check;
+  const { replaces, occupied, same, missing } = plan.check;
   const notes: [count: number | undefined, text: string][] = [
     [replaces, 'This overwrites % at the destination.'],
-    [detached, 'This removes the lease from % at the destination, unless you add --keep-leases.'],
     [occupied, 'Skipped % whose destination exists. Add --overwrite to replace existing keys.'],
     [same, 'Already up to date: %.'],
     [missing, 'Not found: %.'],
-    [
-      plan.leased?.keys,
-      plan.leased?.areSkipped
-        ? 'Skipped % with a lease.'
-        : 'Leases are not copied, which affects %: the copies will not expire. Add --skip-leased to leave such keys out.',
-    ],
+    [plan.leftOut, LEFT_OUT_NOTE],
   ];
   return notes
     .map(([count, text]) => (count ? `${text.replace('%', countKeys(count))}\n` : ''))

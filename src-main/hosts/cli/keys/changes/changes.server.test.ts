@@ -291,16 +291,14 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(await stored()).toEqual({ '/tokens/t1': '1', '/tokens/t2': '2', '/tokens/t3': '4' });
   });
 
-  it('restores a leased key only on request, and with its lease', async () => {
-    await run('put /l/a v --ttl 600');
-    const leaseOf = async () =>
-      (await servers.etcd.range({ key: Buffer.from('/l/a') })).kvs[0]?.lease;
-    const lease = await leaseOf();
-    const revision = await write({ '/l/a': null });
+  it('deletes a leased key only on request', async () => {
+    const { revision } = JSON.parse((await run('put /l/a v --ttl 600 --json')).stdout);
+    const count = async () => (await servers.etcd.range({ key: Buffer.from('/l/a') })).kvs.length;
     const skipped = { code: 1, stderr: expect.stringContaining('Add --include-leased') };
     expect(await run(`revert ${revision} --yes`)).toMatchObject(skipped);
+    expect(await count()).toBe(1);
     expect(await run(`revert ${revision} --yes --include-leased`)).toMatchObject({ code: 0 });
-    expect(await leaseOf()).toBe(lease);
+    expect(await count()).toBe(0);
   });
 
   it('changes nothing unless it can read all that was asked for', async () => {

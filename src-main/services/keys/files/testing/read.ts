@@ -15,7 +15,7 @@ export function read(
   content: string | Buffer,
   format: ReadingJob['format'] = null,
   prefix = '',
-  options: Pick<ReadingJob, 'encoding' | 'skipLeased'> = {},
+  options: Pick<ReadingJob, 'encoding'> = {},
 ): ReadFile & { keys: StagedKey[] } {
   const folder = mkdtempSync(join(tmpdir(), 'raftdeck-key-files-'));
   try {

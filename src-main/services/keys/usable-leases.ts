@@ -1,5 +1,5 @@
 import { CodedError } from '#base/errors.ts';
-import type { KeyAccess } from '#common/users/key-access.ts';
+import { KeyAccess } from '#common/users/key-access.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
@@ -12,7 +12,7 @@ export class UsableLeases {
   readonly #access: KeyAccess;
   readonly #isUsable = new Map<bigint, boolean>([[0n, true]]);
 
-  constructor(etcd: Pick<EtcdConnection, 'leaseTimeToLive'>, access: KeyAccess) {
+  constructor(etcd: Pick<EtcdConnection, 'leaseTimeToLive'>, access = new KeyAccess(null)) {
     this.#etcd = etcd;
     this.#access = access;
   }
@@ -22,6 +22,10 @@ export class UsableLeases {
     await inParallel(unknown, CONCURRENT_READS, async (lease) => {
       this.#isUsable.set(lease, await this.#check(lease));
     });
+  }
+
+  get all(): bigint[] {
+    return [...this.#isUsable.keys()].filter((lease) => lease !== 0n && this.has(lease));
   }
 
   has(lease: bigint): boolean {

@@ -9,13 +9,24 @@ export function columnsOf({ isTTY, columns }: NodeJS.WriteStream): number {
 /** Cuts a line without a line break to a width, and marks the cut. */
 export function cutLine(line: string, columns: number): string {
   if (widthOf(line) <= columns) return line;
-  let [kept, width] = ['', 0];
-  for (const character of line) {
+  return `${leading([...line], columns - 1).join('')}…`;
+}
+
+/** Cuts a name in its middle, because names with a long common prefix differ at their end. */
+export function cutMiddle(name: string, columns: number): string {
+  if (widthOf(name) <= columns) return name;
+  const start = leading([...name], Math.floor(columns / 3)).join('');
+  const end = leading([...name].reverse(), columns - 1 - widthOf(start));
+  return `${start}…${end.reverse().join('')}`;
+}
+
+function leading(characters: readonly string[], columns: number): string[] {
+  let width = 0;
+  const end = characters.findIndex((character) => {
     width += widthOf(character);
-    if (width >= columns) break;
-    kept += character;
-  }
-  return `${kept}…`;
+    return width > columns;
+  });
+  return characters.slice(0, end === -1 ? undefined : end);
 }
 
 /** Cuts the items of lists, which are indented. Sentences wrap instead, because their end may be the next step. */

@@ -70,7 +70,8 @@ async function print(
   const { namesAll, words } = listing.query;
   const isTerminal = process.stdout.isTTY === true;
   const limit = flags.limit ?? (isTerminal ? linesThatFit() : Number.POSITIVE_INFINITY);
-  const layout = { ...flags, revisionChars: String(listing.newest).length, timeChars: 0 };
+  const today = isTerminal ? new Date().toISOString().slice(0, 10) : undefined;
+  const layout = { ...flags, revisionChars: String(listing.newest).length, timeChars: 0, today };
   const format = (entry: ListedEntry): string => {
     if (flags.json) return entryJson(entry);
     if (namesAll) return keyLines(entry, layout);
@@ -84,7 +85,7 @@ async function print(
         ? await withAllKeys(target, listing, listed, (entry) => keyCount(entry) > 1)
         : listed;
     for (const { atMs } of entries) {
-      layout.timeChars = Math.max(layout.timeChars, formatTime(atMs).length);
+      layout.timeChars = Math.max(layout.timeChars, formatTime(atMs, today).length);
     }
     for (let first = 0; first < entries.length; first += MAX_SUMMARIES) {
       const part = entries.slice(first, first + MAX_SUMMARIES);

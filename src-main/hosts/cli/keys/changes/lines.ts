@@ -14,12 +14,13 @@ import {
 import type { DeletedKeyLease } from '#contract/leases/ended.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { widthOf } from '../../output/table.ts';
-import { cutLine } from '../../output/terminal.ts';
+import { cutLine, cutMiddle } from '../../output/terminal.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
 
 const KINDS: readonly ChangeKind[] = ['created', 'changed', 'deleted'];
 const MAX_TERMINAL_KEYS = 3;
+const GAP = '  ';
 
 export interface ListedEntry extends HistoryEntry {
   /** The first revision of the named range, if the list may lack earlier changes of these keys in that range. */
@@ -31,23 +32,29 @@ export interface ListedEntry extends HistoryEntry {
 export interface LineLayout extends EscapeOptions {
   revisionChars: number;
   timeChars: number;
+  /** The date in UTC that times leave out, on a terminal. */
+  today?: string | undefined;
 }
 
 export function namesAllKeys(entry: HistoryEntry): boolean {
   return entry.changes.length === keyCount(entry);
 }
 
-export function formatTime(atMs: number | null): string {
-  return atMs === null ? '-' : `${new Date(atMs).toISOString().slice(0, 19)}Z`;
+export function formatTime(atMs: number | null, today?: string): string {
+  if (atMs === null) return '-';
+  const time = `${new Date(atMs).toISOString().slice(0, 19)}Z`;
+  return today === undefined ? time : time.replace(`${today}T`, '');
 }
 
 /** Returns one line for the revision. A transaction names as many of its keys as fit, if necessary with their folder once. */
 export function terminalLine(entry: ListedEntry, layout: LineLayout, columns: number): string {
-  let line = revisionLine(entry, layout, MAX_TERMINAL_KEYS);
-  for (let keys = MAX_TERMINAL_KEYS; keys >= 1 && widthOf(line) > columns; keys--) {
-    line = revisionLine(entry, layout, keys, true);
+  let cells = cellsOf(entry, layout, MAX_TERMINAL_KEYS);
+  for (let keys = MAX_TERMINAL_KEYS; keys >= 1 && widthOf(cells.join(GAP)) > columns; keys--) {
+    cells = cellsOf(entry, layout, keys, true);
   }
-  return `${cutLine(line, columns)}\n`;
+  const [start = '', keys = '', ...details] = cells;
+  const reserved = widthOf(start + GAP) + (details.length === 0 ? 0 : widthOf(`${GAP}…`));
+  return `${cutLine([start, cutMiddle(keys, columns - reserved), ...details].join(GAP), columns)}\n`;
 }
 
 /**
@@ -58,7 +65,7 @@ export function terminalLine(entry: ListedEntry, layout: LineLayout, columns: nu
 export function keyLines(entry: ListedEntry, layout: LineLayout): string {
   const total = keyCount(entry);
   const end = entry.netSince === undefined ? '\n' : `  (net change since ${entry.netSince})\n`;
-  if (total === 1 || !namesAllKeys(entry)) return revisionLine(entry, layout, 0) + end;
+  if (total === 1 || !namesAllKeys(entry)) return cellsOf(entry, layout, 0).join(GAP) + end;
   const start = startOf(entry, layout);
   const lines = entry.changes.map(
     ({ key, kind }, i) =>
@@ -67,21 +74,22 @@ export function keyLines(entry: ListedEntry, layout: LineLayout): string {
   return lines.join('');
 }
 
-function revisionLine(
+/** Returns the start of a line, its keys, and any details. */
+function cellsOf(
   entry: ListedEntry,
   layout: LineLayout,
   maxKeys: number,
   isShort = false,
-): string {
+): string[] {
   const isSingle = keyCount(entry) === 1;
   const keys = isSingle
     ? describeOne(entry, layout)
     : describeSeveral(entry, layout, maxKeys, isShort);
-  return [startOf(entry, layout), eventOf(entry).padEnd('changed'.length), ...keys].join('  ');
+  return [startOf(entry, layout) + GAP + eventOf(entry).padEnd('changed'.length), ...keys];
 }
 
 function startOf({ revision, atMs }: HistoryEntry, layout: LineLayout): string {
-  const time = formatTime(atMs).padEnd(layout.timeChars);
+  const time = formatTime(atMs, layout.today).padEnd(layout.timeChars);
   return `${String(revision).padEnd(layout.revisionChars)}  ${time}`;
 }
 

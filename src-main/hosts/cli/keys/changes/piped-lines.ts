@@ -16,7 +16,7 @@ import { formatBytes } from '../escaping.ts';
 
 /** Further spaces after the event belong to the key. */
 const TEXT_LINE =
-  /^\s*(\d+) +(?:-|\d{4}-[\d-]+T[\d:]+Z) +(created|changed|deleted|mixed {0,2}) {1,2}(.*?)\r?$/s;
+  /^\s*(\d+) +(?:-|(?:\d{4}-[\d-]+T)?[\d:]+Z) +(created|changed|deleted|mixed {0,2}) {1,2}(.*?)\r?$/s;
 const SEVERAL_KEYS =
   /^(.*) {2}\((at least )?(\d+) keys(?: on one (?:\w+ )?lease)?(?: in (.+?))?(?:: \d+ [\w ,]+)?\)$/;
 const IN_BRACES = /^([^{]+\/)\{.*\}$/;

@@ -116,6 +116,7 @@ export class SharedApp {
         language: 'system',
         theme: 'system',
         confirmStop: true,
+        hideValues: false,
         shell: 'system',
       });
       for (const { id: clusterId } of await app.call('clusters.list', {})) {

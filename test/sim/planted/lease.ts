@@ -30,7 +30,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
       },
       {
         file: 'src-main/node/api/lease.ts',
-        find: '    await this.#backend.linearizableRead();\n',
+        find: "    await this.#backend.linearizableRead(undefined, 'NoLeader');\n",
         replace: '',
       },
     ],

@@ -16,7 +16,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: 'src-main/node/api/local-reads.ts',
-        find: '    if (!request.serializable) await node.linearizableRead();\n    else if',
+        find: '    if (!request.serializable) await this.#passBarrier();\n    else if',
         replace: '    if',
       },
     ],

@@ -77,15 +77,16 @@ const reverted = {
     .array(z.object({ after: revision, upTo: changeRevision }).strict())
     .max(MAX_SELECTED_REVISIONS)
     .optional(),
-  /** Also reverts keys with a lease. A deleted key returns with its lease if that can be attached, and otherwise never expires. */
+  /** Also reverts the keys that would lose a lease or not get theirs back. */
   includesLeased: z.boolean(),
   /** Leaves out the keys that the user may not write, instead of refusing the revert. */
   skipsUnwritable: z.boolean().optional(),
   /** Skips versions of Kubernetes objects that are marked for deletion, which would only be deleted again. */
   skipsTerminating: z.boolean().optional(),
   /**
-   * Keys that have changed again, and are reverted nevertheless, even if they have a lease. Other keys among them are
-   * ignored. The digest does not cover them, so the run may name others than its preview.
+   * Keys that have changed again, and are reverted nevertheless, unless that makes them permanent without
+   * `includesLeased`. Other keys among them are ignored.
+   * The digest does not cover them, so the run may name others than its preview.
    */
   overwrites: z.array(nonEmptyKey).max(MAX_ENTRY_CHANGES).optional(),
   /** Without a `selection`: the keys that pass the filter, if an exact entry names them all. They save a replay, or a list of the filter's range. */
@@ -347,7 +348,10 @@ export interface OperationHistory {
 }
 
 /** A value is null if the key did not exist, or if an operation changed only its lease. */
-export type ChangedValues = Record<'before' | 'after', Uint8Array | null>;
+export interface ChangedValues extends Record<'before' | 'after', Uint8Array | null> {
+  /** The lease that a deleted key had, if any. */
+  formerLease?: string;
+}
 
 export interface OtherKeys {
   count: number;

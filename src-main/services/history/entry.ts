@@ -13,6 +13,7 @@ import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
+import { leaseToHex } from '../shared/ids.ts';
 
 /** The revision of an empty store, which has no event. */
 export const EMPTY_REVISION = 1;
@@ -62,7 +63,12 @@ export async function readValues(
   try {
     const [before, after] = await Promise.all([read(revision - 1), read(revision)]);
     requirePrevious(before, after, revision);
-    return { before: before?.value ?? null, after: after?.value ?? null };
+    const formerLease = after === null && leaseToHex(before?.lease ?? 0n);
+    return {
+      before: before?.value ?? null,
+      after: after?.value ?? null,
+      ...(formerLease && { formerLease }),
+    };
   } catch (error) {
     throw isCompacted(error) ? previousUnknown(revision) : error;
   }

@@ -160,6 +160,8 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     const { id } = await client.call('leases.grant', { clusterId, ttl: 600 });
     const deletion = (await putTogether(['/lock'], 'held', BigInt(`0x${id}`))) + 1;
     await client.call('leases.revoke', { clusterId, ids: [id] });
+    const change = { clusterId, key: bytes('/lock'), revision: deletion };
+    expect(await client.call('history.values', change)).toMatchObject({ formerLease: id });
     expect(await preview(deletion)).toMatchObject({ restores: 0, leased: 1 });
     await (await preview(deletion, below(''), true)).run();
     expect((await etcd.get('/lock')).kvs).toMatchObject([{ lease: 0n }]);

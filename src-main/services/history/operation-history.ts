@@ -10,6 +10,7 @@ import type {
 } from '#contract/history/history.ts';
 import type { AppliedTxn, OperationFile } from '../keys/bulk/operation-file.ts';
 import { checkSameCluster } from '../keys/bulk/same-cluster.ts';
+import { leaseToHex } from '../shared/ids.ts';
 import { addChange, emptyEntry, previousUnknown } from './entry.ts';
 import { type HistorySource, passes } from './events.ts';
 
@@ -45,7 +46,9 @@ export async function journaledValues(
     signal.throwIfAborted();
     if (txn.revision !== revision) continue;
     const change = changesOf(txn).find((one) => Buffer.compare(one.key, key) === 0);
-    if (change !== undefined) return { before: change.before, after: change.after };
+    if (change === undefined) continue;
+    const { before, after, formerLease } = change;
+    return { before, after, ...(formerLease && { formerLease }) };
   }
   throw previousUnknown(revision);
 }
@@ -55,7 +58,9 @@ function changesOf({ steps, revision }: AppliedTxn): (KeyChange & ChangedValues)
   return changes.flatMap(({ key, put, old }) => {
     if (put === 'stays' || (put === null && old === null)) return [];
     const kind = put === null ? 'deleted' : old === null ? 'created' : 'changed';
-    return { key, kind, revision, before: old?.value ?? null, after: put?.value ?? null };
+    const formerLease = put === null && leaseToHex(old?.lease ?? 0n);
+    const values = { before: old?.value ?? null, after: put?.value ?? null };
+    return { key, kind, revision, ...values, ...(formerLease && { formerLease }) };
   });
 }
 

@@ -28,6 +28,7 @@ export interface ImportRule {
   /** The prefix to add to each key. */
   to: Uint8Array;
   skipErrors: boolean;
+  includesLeased?: boolean;
 }
 
 /** Bytes are a key or part of a key. A string is an argument that needs no key escapes. */
@@ -78,12 +79,13 @@ export function exportCommand(
 export function importCommand(
   target: CommandTarget,
   file: string,
-  { overwrite, except, format, encoding, to, skipErrors }: ImportRule,
+  { overwrite, except, format, encoding, to, skipErrors, includesLeased }: ImportRule,
 ): ShellText {
   const options: KeysWord[] = [
     ...(format === null ? [] : ['--format', format]),
     ...(encoding === undefined ? [] : ['--encoding', encoding]),
     ...(to.length === 0 ? [] : ['--to', to]),
+    ...(includesLeased ? ['--include-leased'] : []),
     ...(skipErrors ? ['--skip-errors'] : []),
     ...(overwrite ? ['--overwrite'] : []),
     ...except.flatMap((key) => ['--except', key]),

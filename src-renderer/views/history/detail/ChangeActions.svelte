@@ -9,7 +9,7 @@ import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import RevertEditButton from '#components/operations/RevertEditButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { KeyChange } from '#contract/history/history.ts';
+import type { ChangedValues, KeyChange } from '#contract/history/history.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { putIf } from '#lib/code/actions.ts';
@@ -24,8 +24,8 @@ interface Props {
   change: KeyChange;
   /** The user's own operation that made the change, if any. */
   operation?: KeyOperation | null;
-  /** The previous value, once it has been read. */
-  before: Uint8Array | null | undefined;
+  /** Undefined until they have been read. */
+  values: ChangedValues | undefined;
   /** The server still has the previous value. */
   isInHistory: boolean;
   /** False while a selection offers its own export. */
@@ -38,7 +38,7 @@ const {
   cluster,
   change,
   operation = null,
-  before,
+  values,
   isInHistory,
   hasExport,
   size = 'md',
@@ -47,6 +47,9 @@ const app = useApp();
 const w = useMessages(historyMessages);
 
 const { key, kind, revision } = $derived(change);
+const before = $derived(values?.before);
+/** etcd rejects the restore if this lease has ended, so the key cannot become permanent. */
+const lease = $derived(values?.formerLease);
 </script>
 
 {#if hasExport && kind !== 'created' && isInHistory}
@@ -54,7 +57,7 @@ const { key, kind, revision } = $derived(change);
 {/if}
 <!-- The command contains the stored bytes. -->
 {#if kind === 'deleted' && before && can(cluster, 'write') && !isSensitive(key, before) && deletionMarkOf(before) === 'unmarked'}
-  {@const restore = putIf(key, before, 0)}
+  {@const restore = putIf(key, before, 0, lease === undefined ? {} : { lease })}
   <CommandButton command={toEtcdctl(restore, cluster)} typescript={toTypeScript(restore, cluster)} label={w('restoreCommand')} {size} testid="history-restore-code" />
 {/if}
 {#if kind === 'changed' && operation !== null && !cluster.readOnly}

@@ -197,7 +197,7 @@ function menuItems(): MenuItem[] {
           <ChangeKind kind={change.kind} /> · {(operation === null ? [time, title] : [label.title]).filter(Boolean).join(' · ')}
         {/snippet}
       </DetailTitle>
-      <ChangeActions {client} {cluster} {change} {operation} before={values.value?.before} {isInHistory} hasExport={hasActions} />
+      <ChangeActions {client} {cluster} {change} {operation} values={values.value} {isInHistory} hasExport={hasActions} />
     {:else}
       <DetailTitle>
         <span class="strong">{title}</span>
@@ -244,7 +244,7 @@ function menuItems(): MenuItem[] {
           {#if hasKeyList}
             <h3><KeyName shown={displayBytes(change.key)} wrap /></h3>
             <div class="line">
-              <ChangeActions {client} {cluster} {change} {operation} before={values.value?.before} {isInHistory} hasExport={hasActions} size="sm" />
+              <ChangeActions {client} {cluster} {change} {operation} values={values.value} {isInHistory} hasExport={hasActions} size="sm" />
               {#if isInHistory && !isTerminating && can(cluster, 'write') && !cluster.readOnly && access.canWrite(change.key)}
                 <Button size="sm" testid="history-revert-key" onclick={() => revertKey(change)}>{w('revertKey')}</Button>
               {/if}

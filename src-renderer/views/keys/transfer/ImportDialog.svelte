@@ -58,6 +58,7 @@ const intro = $derived.by(() => {
         encoding: run.encoding,
         to: typedBytes(run.prefix),
         skipErrors: run.skipErrors,
+        includesLeased: run.includesLeased,
       })
     : null}
   {run}

@@ -47,11 +47,15 @@ interface Survey {
   isOnly: boolean;
 }
 
+const shapes = new WeakMap<TextFile, JsonShape>();
+
 export function jsonShape(file: TextFile): JsonShape {
-  const firstLines = file.head
-    .split('\n')
-    .map((line) => (line.startsWith('{') ? tryParse(line) : null));
-  const lineRecord = firstLines.find(isRecord);
+  return shapes.getOrInsertComputed(file, detectShape);
+}
+
+function detectShape(file: TextFile): JsonShape {
+  const lines = file.head.split('\n').filter((line) => line.startsWith('{'));
+  const lineRecord = lines.values().map(tryParse).find(isRecord);
   const isArray = jsonOpening(file.head) === '[';
   const found = survey(file, isArray);
   const layout = isArray ? ({ kind: 'records' } as const) : layoutOf(found);

@@ -118,7 +118,9 @@ describe('an ambiguous format', () => {
     const records = [...plain, { key: '%', value: '' }].map((one) => JSON.stringify(one));
     expect(read(records.join('\n')).choices).toEqual(['jsonl', 'etcdctl']);
     expect(read('/a,1\n/b,2\n/c\n/d,4\n').choices).toEqual(['rows', 'lines']);
-    expect(read('/a;1,5\n/b;2,5\n/c\n')).toMatchObject({ format: 'rows', faults: [{ line: 3 }] });
+    const decimals = '/a;1,5\n/b;2,5\n/c\n';
+    expect(read(decimals).choices[0]).toBe('rows');
+    expect(read(decimals, 'rows').faults).toMatchObject([{ line: 3 }]);
     expect(read('broken\nname=a\nzeta=b\nzone=c\n').choices).toEqual(['env', 'properties']);
     const json =
       'broken\n{"key":"a","value":"1"}\n{"key":"b","value":"2"}\n{"key":"c","value":"3"}';

@@ -4,7 +4,7 @@ import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.t
 import type { ImportError, ImportedFile } from '#contract/keys/transfer.ts';
 import { exportsMessage } from '#messages/exports.ts';
 import { importsMessage } from '#messages/imports.ts';
-import { chooseFormat, mayHaveBase64Values } from './detect/choose-reading.ts';
+import { chooseFormat, type FormatChoice, mayHaveBase64Values } from './detect/choose-reading.ts';
 import { readAs } from './detect/recognize.ts';
 import { isNamedExport } from './detect/workbench-evidence.ts';
 import { encodingExample } from './encoding-example.ts';
@@ -53,6 +53,11 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     isPacked: false,
   };
   let detector: KeysOnlyDetector | undefined;
+  let choice: FormatChoice | undefined;
+  const addError = (error: ImportError): void => {
+    found.question ??= choice?.questionOnError?.();
+    writer.add(error);
+  };
   // All passes share one descriptor, because many of them stop before the end of the file.
   const source = openSync(job.from, 'r');
   try {
@@ -62,13 +67,15 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
       throw new ParseError(1, exportsMessage('decodedNotImportable').text);
     }
     const known = job.format ?? (isNamedExport(file, job.fileName) ? 'workbench' : null);
-    const format = known ?? detect(file, found, notes);
-    found.format = format;
+    choice = known === null ? detect(file, notes) : { format: known };
+    const { format } = choice;
+    [found.format, found.question] = [format, choice.question];
     detector = new KeysOnlyDetector(format === 'lines');
-    for (const one of readAs(file, format)) {
+    // Nothing is converted until the user has chosen a reading.
+    for (const one of found.question ? [] : readAs(file, format)) {
       if ('leftOut' in one) notes.leaveOut(one.leftOut, one.isColumn);
       else if ('warning' in one) notes.warnings.add(one.warning);
-      else if ('message' in one) writer.add(one);
+      else if ('message' in one) addError(one);
       else {
         detector.add(one);
         notes.inspect(one);
@@ -83,31 +90,31 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
   } catch (error) {
     if (!(error instanceof ParseError)) throw error;
     if (error instanceof EncodingError) found.needsEncoding = true;
-    writer.add({ line: error.line, message: error.message });
+    addError({ line: error.line, message: error.message });
     if (writer.count > 0) notes.leaveOut(importsMessage('rest', { line: error.line }).text);
   } finally {
     closeSync(source);
     writer.close();
   }
+  if (found.question) found.choices = found.question.readings.map(({ format }) => format);
+  else if (choice?.others)
+    notes.warnings.add(importsMessage('otherReading', { others: choice.others.join(', ') }).text);
   if (detector?.mayBeKeysOnly) notes.forbidOverwriting('mayBeKeysOnly');
   const { count, faults, faultCount } = writer;
   return { ...found, ...notes.summary(), count, faults, faultCount };
 }
 
-/** Returns the likeliest format, and adds a question to `found` if the user must choose. Throws ParseError. */
-function detect(file: TextFile, found: Found, notes: Notes): ImportFormat {
-  const { format, others, question } = chooseFormat(file);
-  found.question = question;
-  found.choices = question?.readings.map((reading) => reading.format) ?? [];
-  if (others)
-    notes.warnings.add(importsMessage('otherReading', { others: others.join(', ') }).text);
+/** Chooses the format, and notes the likely mistakes in a file of that format. Throws ParseError. */
+function detect(file: TextFile, notes: Notes): FormatChoice {
+  const choice = chooseFormat(file);
+  const { format, question } = choice;
   if (format === 'jsonl' && question === undefined && mayHaveBase64Values(file)) {
     notes.warnings.add(importsMessage('mayBeBase64').text);
   }
   const kind = format === 'json' ? jsonShape(file).layout.kind : null;
   if (kind === 'status') notes.forbidOverwriting('mayBeError');
   if (kind === 'response') notes.warnings.add(importsMessage('otherResponse').text);
-  return format;
+  return choice;
 }
 
 /** Collects what an import cannot carry over. */

@@ -267,7 +267,7 @@ it("reads dbx's table with CR between its rows and LF inside a value", () => {
 });
 
 it.each([
-  ['a variable', '# 27" screen\nb="y\rz"\n', 'b'],
+  ['a variable', '# 27" screen\nB="y\rz"\n', 'B'],
   ['a cell', 'Monitors 27"\nkey,value\n"/tv/27""",x\n/b,"y\rz"\n"/tv/32""",w\n', '/b'],
 ])('keeps a CR in %s after an unpaired quote', (_, text, key) => {
   expect(pairs(read(text))).toContainEqual([key, 'y\rz']);

@@ -6,50 +6,47 @@ import { formatOfRecord } from '../entry.ts';
 import { jsonShape } from '../json-layout.ts';
 import { ParseError } from '../parse-error.ts';
 import type { TextFile } from '../text.ts';
-import { distinct, MAX_MISFITS, previews, type Reading, tryReading } from './readings.ts';
+import { differ, distinct, entriesOf, fits, previews } from './readings.ts';
 import { formatsOf, isValidAs } from './recognize.ts';
 import { usualFormat } from './usual-format.ts';
 
 export interface FormatChoice {
   /** With a question, this is only the likeliest format. */
   format: ImportFormat;
+  question?: ImportQuestion;
   /** Much rarer formats that also fit, and give different keys. */
   others?: ImportFormat[];
-  question?: ImportQuestion;
+  /** With `others`, returns the question to ask if the file turns out to have an error in `format`. */
+  questionOnError?: () => ImportQuestion;
 }
 
 /** Throws ParseError. */
 export function chooseFormat(file: TextFile): FormatChoice {
   const { formats, hasEvidence } = formatsOf(file);
+  const fitsFile = (format: ImportFormat) => fits(file, format);
   if (!hasEvidence) {
-    const tried = formats.map((format) => tryReading(file, format, MAX_MISFITS));
-    return ask(distinct(tried.filter(({ fits, count }) => fits && count > 0)));
+    const withKeys = formats.filter(fitsFile).filter((one) => !entriesOf(file, one).next().done);
+    return ask(file, distinct(file, withKeys));
   }
   const [first = 'jsonl', ...rest] = formats;
-  const fitting = rest
-    .map((format) => tryReading(file, format, MAX_MISFITS))
-    .filter(({ fits }) => fits);
-  if (fitting.length === 0) return { format: first };
   // Errors do not rule out the likeliest format: a format that accepts anything would then win, and misread the file.
-  const readings = distinct([tryReading(file, first), ...fitting]);
+  const readings = distinct(file, [first, ...rest.filter(fitsFile)]);
   if (readings.length === 1) return { format: first };
-  const names = readings.map(({ format }) => format);
-  const format = usualFormat(file, names);
-  if (format === null || !isValidAs(file, format)) return ask(readings);
-  return { format, others: names.filter((name) => name !== format) };
+  const format = usualFormat(file, readings);
+  if (format === null) return ask(file, readings);
+  const others = readings.filter((one) => one !== format);
+  return { format, others, questionOnError: () => ({ readings: previews(file, readings) }) };
 }
 
 /** Returns whether plain records have readable values in base64, as a Consul file without `flags` does. */
 export function mayHaveBase64Values(file: TextFile): boolean {
   const { layout, record } = jsonShape(file);
   if (layout.kind === 'v2' || record === null || formatOfRecord(record) !== null) return false;
-  const decoded = tryReading(file, 'consul', 0);
-  if (!decoded.fits || decoded.faultCount > 0) return false;
-  return decoded.content !== tryReading(file, 'jsonl').content;
+  return isValidAs(file, 'consul') && fits(file, 'consul') && differ(file, 'jsonl', 'consul');
 }
 
-function ask(readings: readonly Reading[]): FormatChoice {
-  const [first] = readings;
-  if (first === undefined) throw new ParseError(1, importsMessage('unknownFormat').text);
-  return { format: first.format, question: { readings: previews(readings) } };
+function ask(file: TextFile, formats: readonly ImportFormat[]): FormatChoice {
+  const [format] = formats;
+  if (format === undefined) throw new ParseError(1, importsMessage('unknownFormat').text);
+  return { format, question: { readings: previews(file, formats) } };
 }

@@ -143,6 +143,37 @@ it('prints each reading with the option that selects it', () => {
   ]);
 });
 
+describe('a long file whose last line decides', () => {
+  const long = (lineOf: (i: number) => string, last: string) =>
+    `${Array.from({ length: 5_000 }, (_, i) => lineOf(i)).join('\n')}\n${last}\n`;
+
+  it('gets a question if only that line has two readings', () => {
+    const text = long((i) => `app.k${i}=${i}`, 'app.name="shop"');
+    expect(previewsOf(text)).toEqual({
+      properties: ['app.name = "shop"'],
+      env: ['app.name = shop'],
+    });
+    expect(read(text).question?.readings.map(({ count }) => count)).toEqual([5_001, 5_001]);
+  });
+
+  it('gets a question if only one reading has a key in that line', () => {
+    expect(read(long((i) => `k${i}=${i}`, 'name: shop')).choices).toEqual(['env', 'properties']);
+  });
+
+  it('gets a warning if the usual reading differs from the other only there', () => {
+    expect(read(long((i) => `app.k${i}: ${i}`, 'app.name: "shop"'))).toMatchObject({
+      format: 'yaml',
+      choices: [],
+      warnings: [expect.stringContaining('properties')],
+    });
+  });
+
+  it.each(['/z,1,2', '/z,"unclosed'])('gets a question instead of the warning for %s', (last) => {
+    const text = `name,data\n${long((i) => `/k${i},${i}`, last)}`;
+    expect(read(text)).toMatchObject({ choices: ['csv', 'rows'], warnings: [] });
+  });
+});
+
 describe('the import of a large file', () => {
   it('accepts its own export, however well it is compressed', () => {
     const { write } = keyWriter('jsonl', Buffer.alloc(0));

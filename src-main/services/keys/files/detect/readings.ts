@@ -1,6 +1,5 @@
 /** Compares the possible readings of a file, and previews them for the user's choice. */
 import { isUtf8 } from 'node:buffer';
-import { createHash } from 'node:crypto';
 import { wholeCharacters } from '#common/values/preview.ts';
 import type { ImportFormat } from '#contract/keys/file-formats.ts';
 import { IMPORT_SAMPLE_BYTES, type ImportReading } from '#contract/keys/transfer.ts';
@@ -9,41 +8,18 @@ import { ParseError } from '../parse-error.ts';
 import type { TextFile } from '../text.ts';
 import { readAs } from './recognize.ts';
 
-/** Trying an unlikely format stops once invalid entries outnumber valid ones by this much. */
-export const MAX_MISFITS = 1000;
+/** A format is judged once its plausible entries outnumber the others by this much, or the reverse. */
+const DECISIVE_LEAD = 1000;
 const PREVIEW_KEYS = 3;
 
-export interface Reading {
-  file: TextFile;
-  format: ImportFormat;
-  /** A hash of the keys and values. */
-  content: string;
-  /** Whether most entries are valid and have readable keys. */
-  fits: boolean;
-  count: number;
-  faultCount: number;
-}
-
-/** Parses the file in one format. Parsing stops once misfits outnumber the other entries by `maxMisfits`. */
-export function tryReading(
-  file: TextFile,
-  format: ImportFormat,
-  maxMisfits: number = Number.POSITIVE_INFINITY,
-): Reading {
-  const hash = createHash('sha1');
-  let [misfits, count, faultCount] = [0, 0, 0];
+/** Returns whether most entries of a reading are valid and have readable keys. */
+export function fits(file: TextFile, format: ImportFormat): boolean {
+  let lead = 0;
   for (const one of parsed(file, format)) {
-    if (!('line' in one)) continue;
-    const isError = 'message' in one;
-    misfits += isError || !isPlausible(one, format) ? 1 : -1;
-    if (misfits > maxMisfits) break;
-    if (isError) faultCount++;
-    else {
-      count++;
-      hash.update(`${one.key.length} ${one.value.length} `).update(one.key).update(one.value);
-    }
+    if ('line' in one) lead += 'key' in one && isPlausible(one, format) ? 1 : -1;
+    if (Math.abs(lead) > DECISIVE_LEAD) break;
   }
-  return { file, format, content: hash.digest('hex'), fits: misfits <= 0, count, faultCount };
+  return lead >= 0;
 }
 
 function* parsed(file: TextFile, format: ImportFormat): Generator<Parsed> {
@@ -66,29 +42,43 @@ function isReadable(bytes: Buffer): boolean {
   return isUtf8(bytes) && !bytes.some((byte) => byte < 0x20 && ![0x09, 0x0a, 0x0d].includes(byte));
 }
 
-/** Drops the readings that give the same keys and values as an earlier one. */
-export function distinct(readings: readonly Reading[]): Reading[] {
-  return readings.filter(
-    (one, i) => readings.findIndex(({ content }) => content === one.content) === i,
+/** Drops the formats that give the same keys and values as an earlier one. */
+export function distinct(file: TextFile, formats: readonly ImportFormat[]): ImportFormat[] {
+  return formats.filter((format, i) =>
+    formats.slice(0, i).every((earlier) => differ(file, earlier, format)),
   );
 }
 
+/** Compares two readings up to their first difference, which may be the last entry of the file. */
+export function differ(file: TextFile, a: ImportFormat, b: ImportFormat): boolean {
+  const others = entriesOf(file, b);
+  return entriesOf(file, a).some((one) => !isSame(one, others.next().value)) || !others.next().done;
+}
+
 /** Previews each reading with its first entries, skipping those on which all readings agree. */
-export function previews(readings: readonly Reading[]): ImportReading[] {
-  const sources = readings.map(({ file, format }) => entriesOf(file, format));
+export function previews(file: TextFile, formats: readonly ImportFormat[]): ImportReading[] {
+  const sources = formats.map((format) => entriesOf(file, format));
   const rows: (FileEntry | undefined)[][] = [];
   while (rows.length < PREVIEW_KEYS) {
     const row = sources.map((source) => source.next().value ?? undefined);
     if (row.every((entry) => entry === undefined)) break;
     if (row.length === 1 || row.some((entry) => !isSame(entry, row[0]))) rows.push(row);
   }
-  return readings.map(({ format, count, faultCount }, i) => {
+  return formats.map((format, i) => {
     const sample = rows.flatMap((row) => (row[i] ? [sampleOf(row[i], sharedStart(row))] : []));
-    return { format, count, faultCount, sample };
+    return { format, ...countsOf(file, format), sample };
   });
 }
 
-function* entriesOf(file: TextFile, format: ImportFormat): Generator<FileEntry, undefined> {
+function countsOf(file: TextFile, format: ImportFormat): { count: number; faultCount: number } {
+  const counts = { count: 0, faultCount: 0 };
+  for (const one of parsed(file, format)) {
+    if ('line' in one) counts['key' in one ? 'count' : 'faultCount']++;
+  }
+  return counts;
+}
+
+export function* entriesOf(file: TextFile, format: ImportFormat): Generator<FileEntry, undefined> {
   for (const one of parsed(file, format)) if ('key' in one) yield one;
 }
 

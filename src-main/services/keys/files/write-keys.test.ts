@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { findProgram } from '#test/support/programs/find.ts';
 import { readEnv } from './read-env.ts';
 import { isFormula } from './read-table.ts';
+import { read } from './testing/read.ts';
 import { keyWriter } from './write-keys.ts';
 
 const kv = (key: string, value: string | Buffer) => ({
@@ -32,6 +33,37 @@ const ASCII = String.fromCharCode(...Array(128).keys());
 const PYTHON = findProgram('python3');
 const READ =
   'import csv, io, json, sys; print(json.dumps(list(csv.reader(io.StringIO(sys.stdin.buffer.read().decode("utf-8-sig"), newline="")))))';
+
+describe('a YAML export', () => {
+  const exported = (lease: bigint, revision: number) => {
+    const counters = { createRevision: revision, modRevision: 2 * revision, version: revision };
+    const rows = [kv('/config', '1'), { ...kv('/lock', 'me'), lease }];
+    return keyWriter('yaml', Buffer.alloc(0)).write(rows.map((row) => ({ ...row, ...counters })));
+  };
+
+  it('is identical for equal data with other revisions and lease IDs', () => {
+    const text = '- key: /config\n  value: "1"\n- key: /lock\n  value: me\n  lease: true\n';
+    expect([exported(7n, 2), exported(-9n, 30), exported(1n, 0)]).toEqual([text, text, text]);
+  });
+
+  it('marks a leased key for the import', () => {
+    const found = read(exported(7n, 2));
+    expect(found).toMatchObject({ leased: 1, faults: [], omitted: [], warnings: [] });
+    expect(found.keys).toEqual([
+      { key: '/config', value: '1' },
+      { key: '/lock', value: 'me', lease: true },
+    ]);
+  });
+
+  it('can be imported with the revisions and the lease ID that 0.12.0 wrote', () => {
+    const counters = '  createRevision: 2\n  modRevision: 4\n  version: 2\n';
+    const found = read(`- key: /lock\n  value: me\n  lease: 694d7a1b2c3d4e5f\n${counters}`);
+    expect(found).toMatchObject({ leased: 1, faults: [], omitted: [], warnings: [] });
+    expect(found.keys).toEqual([
+      { key: '/lock', value: 'me', lease: '694d7a1b2c3d4e5f', modRevision: 4 },
+    ]);
+  });
+});
 
 describe('a CSV export', () => {
   it.skipIf(PYTHON === undefined)(

@@ -34,32 +34,18 @@ function eachRow(write: (kv: KeyValue) => string): KeyWriter['write'] {
   return (rows) => rows.map(write).join('');
 }
 
-function fieldsOf(kv: KeyValue): Record<string, string | number | boolean> {
-  const { createRevision, modRevision, version } = kv;
-  return {
-    ...asText('key', kv.key),
-    ...asText('value', kv.value),
-    ...leaseFields(kv),
-    // Keys of ZooKeeper and Consul have no revisions.
-    ...(modRevision === 0 ? {} : { createRevision, modRevision, version }),
-  };
-}
-
-/** The lease of a key of ZooKeeper or Consul is only a mark. */
-function leaseFields({ lease, modRevision }: KeyValue): Record<string, string | true> {
-  const id = leaseToHex(lease);
-  if (id === null) return {};
-  return modRevision === 0 ? { ephemeral: true } : { lease: id };
+/** Omits the revisions and the lease ID, so that equal data gives an identical file for version control. */
+function fieldsOf({ key, value, lease }: KeyValue): Record<string, string | true> {
+  return { ...asText('key', key), ...asText('value', value), ...(lease !== 0n && { lease: true }) };
 }
 
 /**
  * Formats a CSV row. Bytes that a spreadsheet would drop or alter are base64-encoded, and the last cell lists those
  * columns, followed by `lease=ID` or `ephemeral` for a key that can expire.
  */
-function toRow(kv: KeyValue): string {
-  const { key, value } = kv;
-  const { lease, ephemeral } = leaseFields(kv);
-  const mark = lease ? `lease=${lease}` : ephemeral && 'ephemeral';
+function toRow({ key, value, lease, modRevision }: KeyValue): string {
+  // Keys of ZooKeeper and Consul have no revisions, and their lease is only a mark.
+  const mark = lease !== 0n && (modRevision === 0 ? 'ephemeral' : `lease=${leaseToHex(lease)}`);
   const notes = [!isCell(key) && 'key', !isCell(value) && 'value', mark].filter(Boolean).join(' ');
   const cells = [toCell(key), toCell(value), notes];
   return `${cells.join(',')}\r\n`;

@@ -47,9 +47,13 @@ export const FILES: Record<string, Script> = {
     steps: `${DEV}
       ${each(Object.keys(FORMATS), (name) => `raftdeck keys import ${name} --to /${name}: --json`)}
       raftdeck keys import --cluster dev --json < jsonl
-      ${each(['jsonl', 'yaml', 'csv'], (format) => `raftdeck keys export /a /b --output out.${format} --json`)}
+      raftdeck keys export /a /b --output out.jsonl --json
+      raftdeck keys export /a /b --output out.yaml --json
+      changed in files: a YAML export has no revision fields
+      raftdeck keys export /a /b --output out.csv --json
       raftdeck keys export --prefix /env: --format env --cluster dev
       raftdeck keys export --start /a --end /b --format yaml
+      changed in stdout: a YAML export has no revision fields
       raftdeck keys export --all --rev 3
       raftdeck keys export -o out.csv
       raftdeck keys export /a /b -o out.json

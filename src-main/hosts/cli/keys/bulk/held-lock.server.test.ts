@@ -134,7 +134,8 @@ const WAYS: Way[] = [
   way('copy', 'an import under another name', async (scene) =>
     command(`import ${await exported(scene, 'jsonl')} --to /copy --cluster own`),
   ),
-  ...['jsonl', 'yaml', 'csv'].map((format) =>
+  // A YAML export has no lease IDs.
+  ...['jsonl', 'csv'].map((format) =>
     way('restore', `an import of ${format} into its own cluster`, async (scene) =>
       command(`import ${await exported(scene, format)} --cluster own`),
     ),

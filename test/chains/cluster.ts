@@ -105,7 +105,8 @@ export class Cluster {
         ...(this.hasLease(id) ? { TTL: 60, grantedTTL: 60 } : { TTL: -1, grantedTTL: 0 }),
         keys: [],
       }),
-      mayBe: async (fact: string) => fact === 'replayLoadsAllHistory',
+      mayBe: async (fact: string) =>
+        ['replayLoadsAllHistory', 'keysOnlyWithoutLease'].includes(fact),
       memberList: async () => this.#withHeader({ members: [] }),
       read: async () => this.#withHeader({ dbSize: this.#settings.databaseBytes }),
       ...fakeWatches(() => this.#replay()),

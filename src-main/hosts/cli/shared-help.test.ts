@@ -4,17 +4,22 @@ import { runInProcess } from './testing/in-process.ts';
 
 const helpOf = async (line: string) => (await runInProcess([...line.split(' '), '--help'])).stdout;
 
-it.each(['keys list', 'keys import', 'keys changes', 'storage reclaim', 'status'])(
-  'fits the options of %s on a screen, and refers to the shared ones',
-  async (line) => {
-    const help = await helpOf(line);
-    const [options = ''] = /^Options:\n.*?(?=\n\n)/ms.exec(help) ?? [];
-    expect(options).toContain('--json');
-    expect(options.split('\n').length, options).toBeLessThanOrEqual(24);
-    expect(options).not.toMatch(/--cacert|big5/);
-    expect(help).toContain('"raftdeck options"');
-  },
-);
+it.each([
+  'keys list',
+  'keys import',
+  'keys copy',
+  'keys diff',
+  'keys changes',
+  'storage reclaim',
+  'status',
+])('fits the options of %s on a screen, and refers to the shared ones', async (line) => {
+  const help = await helpOf(line);
+  const [options = ''] = /^Options:\n.*?(?=\n\n)/ms.exec(help) ?? [];
+  expect(options).toContain('--json');
+  expect(options.split('\n').length, options).toBeLessThanOrEqual(24);
+  expect(options).not.toMatch(/--cacert|big5/);
+  expect(help).toContain('"raftdeck options"');
+});
 
 it.each(['options', 'help options'])('lists what commands share in "%s"', async (line) => {
   const { code, stdout } = await runInProcess(line.split(' '));

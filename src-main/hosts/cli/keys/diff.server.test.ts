@@ -1,4 +1,5 @@
 /** Tests `raftdeck keys diff` and `keys copy` from a plain etcd to one that requires TLS and a login. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
@@ -80,6 +81,38 @@ describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
       code: 2,
       stdout: '',
     });
+  });
+
+  it('compares two snapshots, and names them in the summary', async () => {
+    const [first, second] = [join(dir, 'first.db'), join(dir, 'second.db')];
+    ctl('snapshot', 'save', first);
+    ctl('put', '/later', 'one');
+    ctl('snapshot', 'save', second);
+    ctl('del', '/later');
+    expect(await keys('diff', '--all', '--snapshot', first, '--to-snapshot', second)).toEqual({
+      code: 1,
+      stdout: '+ /later\n',
+      stderr: expect.stringContaining(`0 only in ${first}, 1 only in ${second}, 0 different`),
+    });
+    expect((await keys('diff', '--snapshot', first, '--to-snapshot', first)).code).toBe(0);
+    expect((await keys('diff', '--endpoints', plain.address, '--to-snapshot', first)).code).toBe(0);
+  });
+
+  it('compares a file with the cluster that either set of flags names', async () => {
+    const file = join(dir, 'settings.yaml');
+    writeFileSync(file, 'b: one\na: one\n');
+    const diff = (...args: string[]) => keys('diff', '--file', file, '--to', '/app/', ...args);
+    expect(await diff('--endpoints', plain.address)).toMatchObject({ code: 0, stdout: '' });
+    expect(await diff(...target(), '--to-user', 'somebody:word')).toMatchObject({
+      code: 1,
+      stdout: '- a\n~ b\n+ /app/c\n',
+    });
+    expect(await diff('--endpoints', plain.address, ...target())).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('only one cluster'),
+    });
+    writeFileSync(file, 'a: one\nb: [\n');
+    expect(await diff('--endpoints', plain.address)).toMatchObject({ code: 2, stdout: '' });
   });
 
   it('restores from a snapshot to a saved cluster, and obeys its confirmation', async () => {

@@ -3,9 +3,15 @@
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { shownName } from '#common/escapes.ts';
-import type { CompareRows, SideName } from '#contract/compare/compare.ts';
+import type { CompareRows, SideName, StorePosition } from '#contract/compare/compare.ts';
 import type { CompareKind } from '#contract/compare/kinds.ts';
-import { type Difference, kindOf, locateSides, mergeScans } from '#services/compare/merge.ts';
+import {
+  type Difference,
+  kindOf,
+  locateSides,
+  mergeScans,
+  type Scan,
+} from '#services/compare/merge.ts';
 import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output, printError, UsageError } from '../output/output.ts';
@@ -16,10 +22,12 @@ import {
   readRows,
   type SecondClusterFlags,
   withBothClusters,
+  withOnlyCluster,
 } from '../target/two-clusters.ts';
 import { countKeys } from './bulk/operation.ts';
 import { StatusLine } from './bulk/status-line.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
+import type { FileFlags } from './file-report.ts';
 import { checkJoin } from './join-check.ts';
 import { jsonLine } from './read.ts';
 
@@ -34,16 +42,38 @@ const CHANGES: Readonly<Record<CompareKind, string>> = {
   changed: 'changed',
 };
 
-export interface DiffFlags extends SecondClusterFlags, EscapeOptions {
+export interface DiffFlags extends SecondClusterFlags, EscapeOptions, FileFlags {
+  file?: string;
+  all?: true;
   to?: string;
   rev?: number;
   toRev?: number;
   skipLeased?: true;
-  json?: true;
 }
 
 type Row = CompareRows['rows'][number];
-type Sides = Record<SideName, { target: Target; prefix: Uint8Array; revision: number }>;
+
+/** The keys of a cluster or a snapshot. Revision 0 is the current one. */
+interface Source {
+  target: Target;
+  prefix: Uint8Array;
+  revision: number;
+}
+
+interface Side extends Scan<Row> {
+  /** Null for a file, ZooKeeper and Consul. */
+  revision: number | null;
+  /** Set once the store has denied access to some keys. */
+  isPartial?: true;
+}
+
+interface Comparison extends Record<SideName, Side> {
+  isSameStore: boolean;
+  /** See `sideNames`. */
+  names: Record<SideName, string> | null;
+  /** What the summary calls a key with a lease. */
+  bond: string;
+}
 
 export async function diffKeys(
   prefixArgument: string | undefined,
@@ -51,17 +81,31 @@ export async function diffKeys(
   output: Output,
 ): Promise<number> {
   try {
+    if (flags.all && prefixArgument) {
+      throw new UsageError('both --all and a prefix were given', 'remove one of them');
+    }
     const prefix = parseArgument(prefixArgument ?? '', flags);
     const to = flags.to === undefined ? prefix : parseArgument(flags.to, flags);
+    if (flags.file !== undefined) return await diffFile(flags.file, prefix, to, flags, output);
+    if (flags.format ?? flags.encoding) {
+      throw new UsageError('--format and --encoding describe a file', 'add --file FILE');
+    }
     if (!hasSecondCluster(flags) && equalBytes(prefix, to) && !flags.rev && !flags.toRev) {
-      const hint = 'add --to-cluster, --to-endpoints, --to or --rev';
+      const hint = 'add --to-cluster, --to-endpoints, --to-snapshot, --file, --to or --rev';
       throw new UsageError('there is nothing to compare the keys with', hint);
     }
-    return await withBothClusters(flags, { keeps: false }, output, (first, second) => {
-      if (second.product !== undefined && flags.toRev) throw noOldValues(second.product);
+    return await withBothClusters(flags, { keeps: false }, output, async (first, second) => {
       const left = { target: first, prefix, revision: flags.rev ?? 0 };
-      const right = { target: second, prefix: to, revision: flags.toRev ?? 0 };
-      return printDifferences({ left, right }, flags, output);
+      const sources = { left, right: secondSource(second, to, flags) };
+      const now = await locateSides((side) => locate(sources[side]));
+      const comparison = {
+        left: openSide(sources.left, now.left),
+        right: openSide(sources.right, now.right),
+        isSameStore: now.isSameStore,
+        names: sideNames(sources, now.isSameStore, flags),
+        bond: bondOf(first.product ?? second.product),
+      };
+      return printDifferences(comparison, flags, output);
     });
   } catch (error) {
     printError(output, error);
@@ -69,34 +113,85 @@ export async function diffKeys(
   }
 }
 
-async function printDifferences(sides: Sides, flags: DiffFlags, output: Output): Promise<number> {
-  const now = await locateSides((side) => {
-    const { target, prefix } = sides[side];
-    return target.client.call('compare.locate', { clusterId: target.clusterId, prefix });
-  });
-  const revisionOf = (side: SideName) => {
-    const [{ revision }, newest] = [sides[side], now[side].revision];
-    if (revision <= newest) return revision || newest;
-    const message = `there is no revision ${revision} yet; the current revision is ${newest}`;
-    throw new CodedError('InvalidArgument', message);
-  };
-  const revisions = { left: revisionOf('left'), right: revisionOf('right') };
-  let isPartial = false;
-  const onPartial = (): void => {
-    isPartial = true;
-  };
-  const scan = (side: SideName) => {
-    const { target, prefix } = sides[side];
-    return {
-      prefix,
-      pages: readRows(target, { kind: 'prefix', prefix }, revisions[side], onPartial),
-    };
-  };
-  const batches = mergeScans<Row>(
-    { left: scan('left'), right: scan('right') },
-    { isSame: (left, right) => equalBytes(left.value, right.value), isSameStore: now.isSameStore },
+async function diffFile(
+  file: string,
+  prefix: Uint8Array,
+  to: Uint8Array,
+  flags: DiffFlags,
+  output: Output,
+): Promise<number> {
+  if (hasSecondCluster(flags) && (flags.cluster ?? flags.endpoints ?? flags.user ?? flags.cert)) {
+    const hint = 'use either --cluster and its connection options, or the --to- ones';
+    throw new UsageError('a file is compared with only one cluster', hint);
+  }
+  const { withFileRows } = await import('./file-rows.ts');
+  return withFileRows({ ...flags, file, prefix }, output, (scan) =>
+    withOnlyCluster(flags, output, async (target) => {
+      const source = secondSource(target, to, flags);
+      const comparison = {
+        left: { ...scan, revision: null },
+        right: openSide(source, await locate(source)),
+        isSameStore: false,
+        names: {
+          left: file === '-' ? 'the input' : shownName(file),
+          right: sourceName(source, flags.toSnapshot),
+        },
+        bond: bondOf(target.product),
+      };
+      return printDifferences(comparison, flags, output);
+    }),
   );
-  const counts = { left: 0, right: 0, changed: 0, leased: 0, same: 0, excluded: 0 };
+}
+
+function secondSource(target: Target, prefix: Uint8Array, { toRev = 0 }: DiffFlags): Source {
+  if (target.product !== undefined && toRev) throw noOldValues(target.product);
+  return { target, prefix, revision: toRev };
+}
+
+function bondOf(product: Target['product']): string {
+  return product === undefined ? 'with a lease' : 'that can expire';
+}
+
+function locate({ target, prefix }: Source): Promise<StorePosition> {
+  return target.client.call('compare.locate', { clusterId: target.clusterId, prefix });
+}
+
+/** Starts reading a source. Throws InvalidArgument for a future revision. */
+function openSide({ target, prefix, revision: wanted }: Source, now: StorePosition): Side {
+  if (wanted > now.revision) {
+    const message = `there is no revision ${wanted} yet; the current revision is ${now.revision}`;
+    throw new CodedError('InvalidArgument', message);
+  }
+  const revision = wanted || now.revision;
+  const side: Side = {
+    prefix,
+    revision: target.product === undefined ? revision : null,
+    pages: readRows(target, { kind: 'prefix', prefix }, revision, () => {
+      side.isPartial = true;
+    }),
+  };
+  return side;
+}
+
+/**
+ * A key with a lease is no drift from a file that lacks or marks it, because `keys import --delete` neither deletes nor
+ * writes it.
+ */
+function isSkipped({ left, right }: Difference<Row>, { skipLeased, file }: DiffFlags): boolean {
+  if (skipLeased) return Boolean(left?.isLeased || right?.isLeased);
+  return file !== undefined && (left ?? right)?.isLeased === true;
+}
+
+async function printDifferences(
+  sides: Comparison,
+  flags: DiffFlags,
+  output: Output,
+): Promise<number> {
+  const batches = mergeScans<Row>(sides, {
+    isSame: (left, right) => equalBytes(left.value, right.value),
+    isSameStore: sides.isSameStore,
+  });
+  const counts = { left: 0, right: 0, changed: 0, leased: 0, skipped: 0, same: 0, excluded: 0 };
   const status = new StatusLine(output);
   const join = { from: sides.left.prefix, to: sides.right.prefix };
   let hasWarned = false;
@@ -104,9 +199,11 @@ async function printDifferences(sides: Sides, flags: DiffFlags, output: Output):
     Object.assign(counts, { same, excluded });
     let text = '';
     for (const difference of differences) {
-      const isLeased = Boolean(difference.left?.isLeased || difference.right?.isLeased);
-      if (isLeased) counts.leased += 1;
-      if (isLeased && flags.skipLeased === true) continue;
+      if (isSkipped(difference, flags)) {
+        counts.skipped += 1;
+        continue;
+      }
+      if (difference.left?.isLeased || difference.right?.isLeased) counts.leased += 1;
       counts[kindOf(difference)] += 1;
       text += flags.json === true ? jsonOf(difference) : lineOf(difference, flags);
     }
@@ -119,9 +216,8 @@ async function printDifferences(sides: Sides, flags: DiffFlags, output: Output):
     status.show('Comparing', read, total);
   }
   status.clear();
-  const hasStore = Boolean(sides.left.target.product ?? sides.right.target.product);
-  const names = sideNames(sides, now.isSameStore, flags);
-  output.err(summaryOf(counts, names, hasStore ? null : revisions, flags));
+  output.err(summaryOf(counts, sides));
+  const isPartial = sides.left.isPartial ?? sides.right.isPartial;
   if (isPartial) {
     output.err('The comparison is incomplete, because unreadable keys appear to be missing.\n');
     if (flags.json === true) await output.write(jsonLine({ isPartial }));
@@ -152,43 +248,42 @@ function jsonOf(difference: Difference<Row>): string {
 
 /** Names the sides as Compare does. Returns null for the same keys at two times, which were added and deleted. */
 function sideNames(
-  { left, right }: Sides,
+  { left, right }: Record<SideName, Source>,
   isSameStore: boolean,
   flags: DiffFlags,
 ): Record<SideName, string> | null {
   if (isSameStore && !equalBytes(left.prefix, right.prefix)) {
-    const prefixName = ({ prefix }: Sides[SideName]) => formatBytes(prefix, flags) || '""';
+    const prefixName = ({ prefix }: Source) => formatBytes(prefix, flags) || '""';
     return { left: prefixName(left), right: prefixName(right) };
   }
+  const { snapshot, toSnapshot } = flags;
   const isHistory = isSameStore && left.revision !== right.revision;
-  if (isHistory || flags.snapshot !== undefined) return null;
-  const clusterName = ({ target }: Sides[SideName]) =>
-    shownName(target.route?.cluster ?? target.byAddress ?? target.clusterId);
-  return { left: clusterName(left), right: clusterName(right) };
+  if (toSnapshot === undefined && (isHistory || snapshot !== undefined)) return null;
+  return { left: sourceName(left, snapshot), right: sourceName(right, toSnapshot) };
+}
+
+function sourceName({ target }: Source, snapshot: string | undefined): string {
+  return shownName(snapshot ?? target.route?.cluster ?? target.byAddress ?? target.clusterId);
 }
 
 function summaryOf(
-  counts: Record<CompareKind | 'leased' | 'same' | 'excluded', number>,
-  names: Record<SideName, string> | null,
-  revisions: Record<SideName, number> | null,
-  { skipLeased }: DiffFlags,
+  counts: Record<CompareKind | 'leased' | 'skipped' | 'same' | 'excluded', number>,
+  { names, bond, ...sides }: Comparison,
 ): string {
-  const { left, right, changed, leased, same, excluded } = counts;
-  const bond = revisions === null ? 'that can expire' : 'with a lease';
-  const leases = skipLeased
-    ? `Skipped ${countKeys(leased)} ${bond}.\n`
-    : `This includes ${countKeys(leased)} ${bond}. Add --skip-leased to leave such keys out.\n`;
+  const { left, right, changed, leased, skipped, same, excluded } = counts;
   const differences =
     names === null
       ? `${right} added, ${changed} changed, ${left} deleted`
       : `${left} only in ${names.left}, ${right} only in ${names.right}, ${changed} different`;
-  const when = (at: Record<SideName, number>) =>
-    names === null
-      ? `from revision ${at.left} to revision ${at.right}`
-      : `at revisions ${at.left} and ${at.right}`;
+  const [from, to] = [sides.left.revision, sides.right.revision];
+  const when =
+    names === null ? `from revision ${from} to revision ${to}` : `at revisions ${from} and ${to}`;
   return [
-    `${differences}, ${same} equal${revisions === null ? '' : ` (${when(revisions)})`}.\n`,
-    leased === 0 ? '' : leases,
+    `${differences}, ${same} equal${from === null || to === null ? '' : ` (${when})`}.\n`,
+    leased === 0
+      ? ''
+      : `This includes ${countKeys(leased)} ${bond}. Add --skip-leased to leave such keys out.\n`,
+    skipped === 0 ? '' : `Skipped ${countKeys(skipped)} ${bond}.\n`,
     excluded === 0 ? '' : `Skipped ${countKeys(excluded)} where the two prefixes overlap.\n`,
   ].join('');
 }

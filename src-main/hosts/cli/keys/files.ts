@@ -1,20 +1,17 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { CodedError } from '#base/errors.ts';
 import { temporaryFile } from '#base/fs/temporary-file.ts';
-import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import {
   type ImportCheck,
-  type ImportQuestion,
+  type ImportedFile,
   type ImportSample,
   MAX_IMPORT_CHOICES,
   MAX_IMPORT_CHUNK_BYTES,
 } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
-import { questionText } from '#services/keys/files/detect/question-text.ts';
-import { describeFormat, notesOn } from '#services/keys/files/notes-text.ts';
 import { explainFullDisk, writeAt } from '#services/snapshots/files.ts';
-import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { EXIT_OK, type Output } from '../output/output.ts';
 import { cutItems } from '../output/terminal.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { forbiddenJson, reportDenial, requirePermitted } from './bulk/denied-plan.ts';
@@ -23,19 +20,17 @@ import { failingLeftOut, LEFT_OUT_NOTE, listsAllKeys, moreKeys } from './bulk/pl
 import { StatusLine } from './bulk/status-line.ts';
 import { summaryText } from './changes/lines.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
+import { errorsOf, type FileFlags, invalidFile, reportReading, unreadable } from './file-report.ts';
 import { checkJoin } from './join-check.ts';
 import { warnOfTerminating } from './kubernetes-warning.ts';
 import { jsonLine } from './read.ts';
 import type { ScopeFlags } from './scope.ts';
 
-export interface ImportFlags extends ClusterFlags, ScopeFlags {
+export interface ImportFlags extends ClusterFlags, ScopeFlags, FileFlags {
   json?: true;
   dryRun?: true;
-  /** By default, the format is detected. */
-  format?: ImportFormat;
   /** A prefix for every key. */
   to?: string;
-  encoding?: ImportEncoding;
   includeLeased?: true;
   skipErrors?: true;
   overwrite?: true;
@@ -104,18 +99,13 @@ async function importStaged(
     { id, overwrite, except, prefix, encoding, includesLeased, listsAll },
     output,
   );
-  if (check.file?.question) throw ask(check.file.question, output);
-  if (check.file?.needsEncoding) throw askForEncoding(check);
-  const isEmpty = check.total === 0;
-  if (isEmpty && check.faultCount > 0) throw noValidKeys(check);
-  if (isEmpty) output.err('Warning: the input contains no keys.\n');
-  else if (check.file !== null) {
-    const notes = notesOn(check.file);
-    output.err(`${[describeFormat(check.file), ...notes].join('\n')}\n`);
-  }
-  if (check.faultCount > 0) {
-    if (!skipErrors) throw invalidFile(check);
-    output.err(`Skipped: ${errorsOf(check)}\n`);
+  const { total: count, faults, faultCount } = check;
+  const file = { ...(check.file as ImportedFile), count, faults, faultCount };
+  reportReading(file, 'written', output);
+  if (faultCount > 0) {
+    const hint = 'nothing was written; add --skip-errors to import the valid entries';
+    if (!skipErrors) throw invalidFile(file, hint);
+    output.err(`Skipped: ${errorsOf(file)}\n`);
   }
   const leftOut = includesLeased ? 0 : check.leased;
   if (leftOut) output.err(`${LEFT_OUT_NOTE.replace('%', countKeys(leftOut))}\n`);
@@ -173,29 +163,6 @@ async function* chunksOf(file: FileHandle): AsyncGenerator<Uint8Array> {
   }
 }
 
-function unreadable(error: unknown): never {
-  throw new CodedError('FileUnreadable', errorMessage(error));
-}
-
-function noValidKeys(check: ImportCheck): CodedError {
-  const hint = 'nothing was written; check the file, or the command that produced it';
-  return new CodedError('InvalidArgument', errorsOf(check), { hint });
-}
-
-/** Prints the possible readings, and returns the error that ends the command. */
-function ask(question: ImportQuestion, output: Output): UsageError {
-  output.err(`Possible readings:\n${questionText(question, '--')}\n`);
-  const options = question.readings.map(({ format }) => `--format ${format}`).join(' or ');
-  return new UsageError('the file format is ambiguous, so nothing was written', `add ${options}`);
-}
-
-function askForEncoding(check: ImportCheck): UsageError {
-  return new UsageError(
-    `${errorsOf(check)}, so nothing was written`,
-    'save the file as UTF-8, or name its encoding with --encoding, such as windows-1252, gb18030 or utf-16le; --dry-run shows the result',
-  );
-}
-
 async function checked(
   { client, clusterId }: Target,
   input: {
@@ -203,7 +170,7 @@ async function checked(
     overwrite: boolean;
     except: Uint8Array[];
     prefix: Uint8Array;
-    encoding: ImportEncoding | undefined;
+    encoding: FileFlags['encoding'];
     includesLeased: true | undefined;
     listsAll: boolean;
   },
@@ -219,16 +186,6 @@ async function checked(
   });
   status.clear();
   return check as ImportCheck;
-}
-
-function invalidFile(check: ImportCheck): CodedError {
-  const hint = 'nothing was written; add --skip-errors to import the valid entries';
-  return new CodedError('InvalidArgument', errorsOf(check), { hint });
-}
-
-function errorsOf({ faults, faultCount }: ImportCheck): string {
-  const listed = faults.map(({ line, message }) => `line ${line}: ${message}`).join('; ');
-  return `${listed}${faultCount > faults.length ? `; ${faultCount - faults.length} more` : ''}`;
 }
 
 /** How many differing keys a dry run lists in a terminal. */

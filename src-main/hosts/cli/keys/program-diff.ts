@@ -1,16 +1,20 @@
-/** Defines `raftdeck keys diff`, and the flags that name a second cluster. */
+/** Defines `raftdeck keys diff`, and the flags that it shares with `copy` and `import`. */
 import { type Command, Option } from 'commander';
+import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
 import { integer, nonEmpty } from '../options.ts';
 import type { Output } from '../output/output.ts';
 import type { DiffFlags } from './diff.ts';
 
 const DIFF_HELP = `
 Prints one line for each key that differs: - only on the first side, + only on the second,
-~ with different values.
+~ with different values. A file is the first side. Its comparison skips the keys with a lease
+that the file lacks or marks.
 
 Examples:
   raftdeck keys diff /app/ --cluster staging --to-cluster production
   raftdeck keys diff /app/blue/ --to /app/green/
+  raftdeck keys diff /app/ --file app.yaml
+  raftdeck keys diff --snapshot a.db --to-snapshot b.db
   raftdeck keys diff --rev 4120                       what changed since this revision
 
 Exit codes: 0 no differences, 1 differences, 2 failure, unreadable keys or invalid usage.`;
@@ -19,17 +23,31 @@ const revision = integer(0, Number.MAX_SAFE_INTEGER);
 
 /** `command` already has the flags of the first cluster. */
 export function defineDiff(command: Command, output: Output, report: (code: number) => void): void {
+  const file = new Option('--file <file>', 'compare an importable file, or - for stdin');
+  const snapshot = new Option('--to-snapshot <file>', 'read the second side from a snapshot');
   withSecondCluster(command)
-    .description('compare two clusters, prefixes or revisions')
+    .description('compare two clusters, snapshots, prefixes or revisions, or a file with a cluster')
     .argument('[prefix]', 'only keys with this prefix')
+    .option('--all', 'all keys, which is the default')
+    .addOption(snapshot.argParser(nonEmpty).conflicts(['toCluster', 'toEndpoints']))
     .option('--to <prefix>', 'the prefix of the second side (default: the same)')
     .option('--to-rev <revision>', 'read the second side at this revision', revision)
     .option('--skip-leased', 'leave out keys that have a lease')
+    .addOption(file.argParser(nonEmpty).conflicts(['snapshot', 'rev']));
+  withFileFormat(command)
     .addHelpText('after', DIFF_HELP)
     .action(async (prefix: string | undefined, flags: DiffFlags) => {
       const { diffKeys } = await import('./diff.ts');
       report(await diffKeys(prefix, flags, output));
     });
+}
+
+export function withFileFormat(command: Command): Command {
+  const format = new Option('--format <format>', 'file format (default: detected)');
+  const encoding = new Option('--encoding <name>', 'text encoding (default: utf-8)');
+  return command
+    .addOption(format.choices(IMPORT_FORMATS))
+    .addOption(encoding.choices(IMPORT_ENCODINGS));
 }
 
 export function withSecondCluster(command: Command): Command {

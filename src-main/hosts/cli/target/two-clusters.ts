@@ -9,6 +9,9 @@ import { consulVariables } from './consul-variables.ts';
 export interface SecondClusterFlags extends ClusterFlags {
   toCluster?: string;
   toEndpoints?: string;
+  /** A snapshot file to read instead of a second cluster. */
+  toSnapshot?: string;
+  json?: true;
   toUser?: string;
   toPassword?: string;
   toCacert?: string;
@@ -19,7 +22,7 @@ export interface SecondClusterFlags extends ClusterFlags {
 
 /** Returns whether the flags name a second cluster. Throws UsageError for credentials without one. */
 export function hasSecondCluster(flags: SecondClusterFlags): boolean {
-  if (flags.toCluster !== undefined || flags.toEndpoints !== undefined) return true;
+  if ((flags.toCluster ?? flags.toEndpoints ?? flags.toSnapshot) !== undefined) return true;
   if (Object.keys(credentialsOf(flags)).length === 0) return false;
   const hint = 'add --to-cluster or --to-endpoints';
   throw new UsageError('credentials were given for a second cluster, but no cluster', hint);
@@ -39,28 +42,7 @@ export function withBothClusters<T>(
   if (!hasSecondCluster(flags)) {
     return withCluster({ ...flags, keeps }, output, (target) => work(target, target));
   }
-  const {
-    toCluster: cluster,
-    toEndpoints: endpoints,
-    dataDir,
-    confirm,
-    distinctFrom,
-    dryRun,
-    dialTimeout,
-  } = flags;
-  const env = flags.toUser ? { ETCDCTL_PASSWORD: process.env.RAFTDECK_TO_PASSWORD } : {};
-  const second: ClusterFlags = {
-    ...defined({ cluster, endpoints, dataDir, confirm, distinctFrom, dryRun, dialTimeout }),
-    ...credentialsOf(flags),
-    env,
-    keeps,
-  };
-  if (!flags.toUser && !flags.toCert) second.envIfNamed = process.env;
-  if (flags.toUser?.includes(':')) second.env = {};
-  else if (flags.toUser && !(flags.toPassword || env.ETCDCTL_PASSWORD)) {
-    const hint = 'set RAFTDECK_TO_PASSWORD, or add :password';
-    throw new UsageError(`there is no password for ${flags.toUser}`, hint);
-  }
+  const second = { ...secondFlags(flags), keeps };
   return withCluster(flags, output, (source) => {
     const consul = consulVariables(process.env);
     const isTaken = source.product === 'consul' && Object.keys(consul).length > 0;
@@ -73,6 +55,57 @@ export function withBothClusters<T>(
       return work(source, target);
     });
   });
+}
+
+/** Runs `work` on the cluster that a file is compared with, which either set of flags may name. */
+export function withOnlyCluster<T>(
+  flags: SecondClusterFlags,
+  output: Output,
+  work: (target: Target) => Promise<T>,
+): Promise<T> {
+  if (!hasSecondCluster(flags)) return withCluster(flags, output, work);
+  const second = secondFlags(flags);
+  const env = { ...second.env, ...consulVariables(process.env) };
+  const timeout = defined({ commandTimeout: flags.commandTimeout });
+  return withCluster({ ...second, ...timeout, env }, output, work);
+}
+
+/** Converts the --to-… flags to the ordinary ones. Throws UsageError. */
+function secondFlags(flags: SecondClusterFlags): ClusterFlags {
+  const {
+    toCluster: cluster,
+    toEndpoints: endpoints,
+    toSnapshot: snapshot,
+    json,
+    dataDir,
+    confirm,
+    distinctFrom,
+    dryRun,
+    dialTimeout,
+  } = flags;
+  const env = flags.toUser ? { ETCDCTL_PASSWORD: process.env.RAFTDECK_TO_PASSWORD } : {};
+  const second: ClusterFlags = {
+    ...defined({
+      cluster,
+      endpoints,
+      snapshot,
+      json,
+      dataDir,
+      confirm,
+      distinctFrom,
+      dryRun,
+      dialTimeout,
+    }),
+    ...credentialsOf(flags),
+    env,
+  };
+  if (!flags.toUser && !flags.toCert) second.envIfNamed = process.env;
+  if (flags.toUser?.includes(':')) second.env = {};
+  else if (flags.toUser && !(flags.toPassword || env.ETCDCTL_PASSWORD)) {
+    const hint = 'set RAFTDECK_TO_PASSWORD, or add :password';
+    throw new UsageError(`there is no password for ${flags.toUser}`, hint);
+  }
+  return second;
 }
 
 function credentialsOf(flags: SecondClusterFlags): ClusterFlags {

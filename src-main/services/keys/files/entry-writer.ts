@@ -8,7 +8,7 @@ import type { ParsedEntry } from './entry.ts';
 
 const PIECE_BYTES = 256 * 1024;
 /** The amount of text that is sorted in memory at a time. */
-const RUN_CHARS = 16 * 1024 * 1024;
+export const RUN_CHARS = 16 * 1024 * 1024;
 
 /**
  * Writes entries and counts errors. Keys are sorted, in runs for a very large file, because adjacent keys can be looked

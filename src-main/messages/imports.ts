@@ -69,6 +69,10 @@ export const importsMessage = defineMessages('imports', {
     en: 'Keep the existing values, or import a file that states each value, such as a Raftdeck export.',
     zh: '请保留现有的值，或导入明确给出每个值的文件，例如 Raftdeck 导出的文件。',
   },
+  noDeletes: {
+    en: 'keys can be deleted only for a file that has no errors, states each value and has a key below the prefix; nothing was written',
+    zh: '只有当文件没有错误、明确给出每个值且包含该前缀下的键时，才能删除键；未写入任何内容',
+  },
   noKeys: { en: 'the file contains no keys', zh: '文件中没有键' },
   invalidEncoding: {
     en: 'the text is not valid {encoding}',

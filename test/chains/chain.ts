@@ -212,7 +212,7 @@ export class Chain {
       const file = join(world.terminal.scratch, 'file');
       const lines = Object.entries(values).map(([key, value]) => JSON.stringify({ key, value }));
       writeFileSync(file, lines.join('\n'));
-      return importKeys(file, { ...flags, format: 'jsonl' }, output);
+      return importKeys(file, { format: 'jsonl', ...(overwrite && { overwrite }) }, output);
     };
     world.transcript.push(`$ ${kind} ${from} ${to} ${overwrite ? '--overwrite' : ''}`);
     await this.#begin(change, command);

@@ -223,7 +223,7 @@ export interface BulkProgress {
   leaseEnded: number;
   /** Keys that were skipped because a request with only that key exceeds a size limit, if any. */
   tooLarge?: number;
-  /** For an undo that has stopped: how many keys it has deleted without moving them, if any. */
+  /** For an undo or an import that has stopped: how many keys it has deleted without moving them, if any. */
   deleted?: number;
   /** For an undo that has stopped: keys that are not restored yet. Undoing the operation again resumes it. */
   left?: number;

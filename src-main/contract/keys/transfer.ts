@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
-import { bytes, inCluster, keyBytes, revision } from '../fields.ts';
+import { bytes, inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
 import type { ChangedValues, ValueSummary } from '../history/history.ts';
 import type { RoleVerdict } from '../users/users.ts';
 import { type BulkProgress, bulkScope, includesLeased, listsAll, stays } from './bulk.ts';
@@ -30,6 +30,19 @@ const importFormat = z.enum(IMPORT_FORMATS);
 const importId = z.string().regex(/^i[0-9]{1,9}$/);
 /** Whether existing keys are overwritten or skipped. */
 const overwrite = z.boolean();
+/**
+ * Deletes keys below `prefix` that the file lacks and that have no lease: with `isAll`, all but those in `except`, and
+ * otherwise only those.
+ */
+const deletion = z
+  .object({
+    prefix: nonEmptyKey,
+    isAll: z.boolean(),
+    except: z.array(nonEmptyKey).max(MAX_IMPORT_CHOICES),
+  })
+  .strict();
+
+export type ImportDeletion = z.output<typeof deletion>;
 
 export const KEY_TRANSFER_CALLS = {
   /**
@@ -85,6 +98,8 @@ export const KEY_TRANSFER_STREAMS = {
       encoding: z.enum(IMPORT_ENCODINGS).optional(),
       /** As for the run. It affects only the check against the user's role, and no count. */
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).optional(),
+      /** Requests `extra`. Without a prefix, it lists the deepest folder that contains all keys of the file. */
+      deletion: deletion.partial({ prefix: true }).optional(),
       listsAll,
     }),
     output: gives<ImportCheck>(),
@@ -102,6 +117,7 @@ export const KEY_TRANSFER_STREAMS = {
       includesLeased,
       /** Existing keys for which `overwrite` is inverted. */
       except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).default([]),
+      deletion: deletion.optional(),
       revision,
       /** Skips entries with errors. Otherwise a file with errors is not imported at all. */
       skipErrors: z.boolean().default(false),
@@ -178,6 +194,20 @@ export interface ImportedFile {
   isCreateOnly?: boolean;
 }
 
+/** The keys below a prefix that are only in the cluster. */
+export interface ExtraKeys {
+  prefix: Uint8Array;
+  /** Those without a lease. With `isAll`, it is the number of deletions. */
+  count: number;
+  /** Those with a lease, which are never deleted. */
+  leased: number;
+  /** Without `isAll`, the search ends after MAX_IMPORT_CHOICES keys. */
+  hasMore?: true;
+  /** The first key in which no separator follows the prefix, as /app2/a for /app. */
+  sibling?: Uint8Array;
+  sample: Uint8Array[];
+}
+
 export interface ImportCheck extends RoleVerdict {
   /** null while the file is still being read. */
   file: ImportedFile | null;
@@ -211,6 +241,8 @@ export interface ImportCheck extends RoleVerdict {
   maybeTerminating?: number;
   /** Conflicts first, then other keys with a different value, then a few new keys. */
   sample: ImportSample[];
+  /** Absent if the file has errors, may only create keys or has none below the prefix, so that nothing can be deleted. */
+  extra?: ExtraKeys | undefined;
   faults: ImportError[];
   faultCount: number;
   isDone: boolean;

@@ -65,7 +65,6 @@ function etcdctlHint(message: string, [group, name = '']: readonly string[]): st
     return 'for a range, use raftdeck keys export --start KEY --end KEY';
   }
   const option = /^unknown option '(-[\w-]+)/.exec(message)?.[1] ?? '';
-  if (name === 'import' && option === '--prefix') return 'to add a prefix to every key, use --to';
   if (/--write-out.* '(fields|protobuf)'/.test(message)) return `use ${throughExec(name)}`;
   return ETCDCTL_ONLY.test(option) ? `use ${throughExec(name)}` : OPTION_HINTS[option];
 }

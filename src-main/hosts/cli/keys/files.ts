@@ -4,6 +4,7 @@ import { CodedError } from '#base/errors.ts';
 import { temporaryFile } from '#base/fs/temporary-file.ts';
 import {
   type ImportCheck,
+  type ImportDeletion,
   type ImportedFile,
   type ImportSample,
   MAX_IMPORT_CHOICES,
@@ -13,7 +14,8 @@ import { importsMessage } from '#messages/imports.ts';
 import { explainFullDisk, writeAt } from '#services/snapshots/files.ts';
 import { EXIT_OK, type Output } from '../output/output.ts';
 import { cutItems } from '../output/terminal.ts';
-import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { requireConsent } from '../prompt.ts';
+import { type ClusterFlags, clusterName, type Target, withCluster } from '../target/cluster.ts';
 import { forbiddenJson, reportDenial, requirePermitted } from './bulk/denied-plan.ts';
 import { countKeys, type OperationPlan, runOperation } from './bulk/operation.ts';
 import { failingLeftOut, LEFT_OUT_NOTE, listsAllKeys, moreKeys } from './bulk/plan-report.ts';
@@ -21,20 +23,18 @@ import { StatusLine } from './bulk/status-line.ts';
 import { summaryText } from './changes/lines.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
 import { errorsOf, type FileFlags, invalidFile, reportReading, unreadable } from './file-report.ts';
+import { type DeletionFlags, deletionOf, requireExtraKeys } from './import-deletion.ts';
 import { checkJoin } from './join-check.ts';
 import { warnOfTerminating } from './kubernetes-warning.ts';
 import { jsonLine } from './read.ts';
-import type { ScopeFlags } from './scope.ts';
 
-export interface ImportFlags extends ClusterFlags, ScopeFlags, FileFlags {
+export interface ImportFlags extends ClusterFlags, DeletionFlags, FileFlags {
   json?: true;
   dryRun?: true;
-  /** A prefix for every key. */
-  to?: string;
   includeLeased?: true;
   skipErrors?: true;
   overwrite?: true;
-  except?: string[];
+  yes?: true;
 }
 
 /** Imports a file, or standard input if the file is absent or "-". */
@@ -43,6 +43,7 @@ export async function importKeys(
   flags: ImportFlags,
   output: Output,
 ): Promise<number> {
+  const deletion = deletionOf(flags);
   const isPiped = file === undefined || file === '-';
   const handle = isPiped ? await spoolStandardInput() : await open(file).catch(unreadable);
   try {
@@ -55,7 +56,8 @@ export async function importKeys(
         for await (const bytes of chunksOf(handle)) {
           await client.call('keys.importChunk', { clusterId, id, bytes });
         }
-        return await importStaged(target, id, isPiped ? undefined : basename(file), flags, output);
+        const fileName = isPiped ? undefined : basename(file);
+        return await importStaged(target, { id, fileName, deletion }, flags, output);
       } finally {
         // The staged copy may contain secrets. A failure here must not hide the import's own result.
         await client.call('keys.importClose', { clusterId, id }).catch(() => {});
@@ -82,10 +84,16 @@ async function spoolStandardInput(): Promise<FileHandle> {
   return file;
 }
 
+interface StagedImport {
+  id: string;
+  /** Undefined for standard input. */
+  fileName: string | undefined;
+  deletion: ImportDeletion | undefined;
+}
+
 async function importStaged(
   target: Target,
-  id: string,
-  fileName: string | undefined,
+  { id, fileName, deletion }: StagedImport,
   flags: ImportFlags,
   output: Output,
 ): Promise<number> {
@@ -96,15 +104,15 @@ async function importStaged(
   const listsAll = listsAllKeys(flags);
   const check = await checked(
     target,
-    { id, overwrite, except, prefix, encoding, includesLeased, listsAll },
+    { id, overwrite, except, prefix, encoding, includesLeased, listsAll, deletion },
     output,
   );
   const { total: count, faults, faultCount } = check;
   const file = { ...(check.file as ImportedFile), count, faults, faultCount };
   reportReading(file, 'written', output);
   if (faultCount > 0) {
-    const hint = 'nothing was written; add --skip-errors to import the valid entries';
-    if (!skipErrors) throw invalidFile(file, hint);
+    const step = deletion ? 'correct the file' : 'add --skip-errors to import the valid entries';
+    if (!skipErrors) throw invalidFile(file, `nothing was written; ${step}`);
     output.err(`Skipped: ${errorsOf(file)}\n`);
   }
   const leftOut = includesLeased ? 0 : check.leased;
@@ -112,6 +120,9 @@ async function importStaged(
   const results = [check.unjoined, ...check.sample.map(({ key }) => key)];
   warnOfTerminating(check, output);
   checkJoin({ from: new Uint8Array(), to: prefix }, results, flags, output);
+  const extra = deletion && requireExtraKeys(check, deletion, flags);
+  if (extra?.leased)
+    output.err(`Kept ${countKeys(extra.leased)} with a lease that the file lacks.\n`);
   if (flags.dryRun === true) {
     const overwrites = overwrite
       ? check.changes - except.length
@@ -138,6 +149,7 @@ async function importStaged(
     revision,
     skipErrors,
     includesLeased,
+    deletion,
   };
   // Without --overwrite, the keys in `except` are the ones that are overwritten.
   const chosen = overwrite ? 0 : except.length;
@@ -146,11 +158,19 @@ async function importStaged(
     const advice = check.file?.isCreateOnly ? '' : ' Add --overwrite to replace existing values.';
     output.err(`Skipped ${countKeys(skipped)} with a different existing value.${advice}\n`);
   }
+  const [writes, deletes] = [adds + changes + chosen, extra?.count ?? 0];
+  if (deletion && writes + deletes > 0 && !flags.yes) {
+    const sample = await describedSample(target, id, check, false);
+    const written = `${except.length > 0 ? 'up to ' : ''}${countKeys(writes)}`;
+    const question = `This deletes ${countKeys(deletes)} and writes ${written} in ${clusterName(target)}.`;
+    const plan = planText({ ...check, sample }, flags);
+    await requireConsent({ plan, question, followsInput: fileName === undefined }, flags, output);
+  }
   const plan: OperationPlan = {
-    total: adds + changes + chosen,
+    total: writes + deletes,
     places: 1,
     done: 'written',
-    skipped: skipped + failingLeftOut(leftOut, adds + changes + chosen + check.same),
+    skipped: skipped + failingLeftOut(leftOut, writes + deletes + check.same),
   };
   return runOperation(target, 'keys.importRun', { ...input, fileName }, plan, flags, output);
 }
@@ -173,6 +193,7 @@ async function checked(
     encoding: FileFlags['encoding'];
     includesLeased: true | undefined;
     listsAll: boolean;
+    deletion: ImportDeletion | undefined;
   },
   output: Output,
 ): Promise<ImportCheck> {
@@ -209,7 +230,7 @@ async function describedSample(
   return shown;
 }
 
-function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): string {
+function planText(check: ImportCheck, flags: ImportFlags): string {
   const { adds, changes, conflicts, withoutRevision = 0, same, kept, revision } = check;
   const { unreadable = 0 } = check;
   const rows: [number, string][] = [
@@ -217,7 +238,7 @@ function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): 
     [changes, 'with a different value, to be overwritten'],
     [kept, 'with a different value, skipped without --overwrite'],
     [
-      overwrite === true ? conflicts - withoutRevision : 0,
+      flags.overwrite ? conflicts - withoutRevision : 0,
       'of these modified after the file was exported',
     ],
     [same, 'unchanged'],
@@ -226,12 +247,20 @@ function planText(check: ImportCheck, { overwrite, ...escaping }: ImportFlags): 
   const lines = rows.filter(([count]) => count > 0).map(([count, what]) => `  ${count} ${what}\n`);
   const keys = check.sample.map(({ key, what, summary }) => {
     const text = summary ? summaryText(summary) : '';
-    return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, escaping)}: ${text}\n`;
+    return `  ${what === 'add' ? 'new' : 'exists'}  ${formatBytes(key, flags)}: ${text}\n`;
   });
   const more = moreKeys(adds + changes + kept, keys.length);
   // The revision is 0 if no key was read.
   const when = revision === 0 ? '' : `, as of revision ${revision}`;
-  return `${countKeys(check.total)} in the file${when}\n${lines.join('')}${keys.join('')}${more}`;
+  return `${countKeys(check.total)} in the file${when}\n${lines.join('')}${keys.join('')}${more}${deletionText(check, flags)}`;
+}
+
+function deletionText({ extra }: ImportCheck, flags: ImportFlags): string {
+  if (extra === undefined) return '';
+  const shown = listsAllKeys(flags) ? extra.sample : extra.sample.slice(0, MAX_SHOWN);
+  const keys = shown.map((key) => `  delete  ${formatBytes(key, flags)}\n`);
+  const heading = `${countKeys(extra.count)} only in the cluster below ${formatBytes(extra.prefix, flags)}`;
+  return `${heading}\n${keys.join('')}${moreKeys(extra.count, keys.length)}`;
 }
 
 function planJson(check: ImportCheck) {
@@ -243,6 +272,7 @@ function planJson(check: ImportCheck) {
     conflicts,
     same,
     kept,
+    deletes: check.extra?.count,
     unreadable,
     revision,
     faults: faultCount,

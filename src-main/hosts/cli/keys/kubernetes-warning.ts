@@ -28,8 +28,10 @@ function affectedBy(name: CallName | StreamName, input: unknown): AffectedKeys[]
         ...('to' in action ? [{ prefix: action.to }] : []),
       ];
     }
-    case 'keys.importCheck':
-      return [{ prefix: (input as StreamParsed<'keys.importCheck'>).prefix ?? new Uint8Array() }];
+    case 'keys.importCheck': {
+      const { prefix = new Uint8Array(), deletion } = input as StreamParsed<'keys.importCheck'>;
+      return [{ prefix }, ...(deletion?.prefix ? [{ prefix: deletion.prefix }] : [])];
+    }
     case 'keys.bulkUndo':
     case 'keys.resume':
       return [EVERY_KEY];

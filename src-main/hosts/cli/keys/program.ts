@@ -1,7 +1,7 @@
 /** Defines the subcommands and flags of `raftdeck keys`. */
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { EXPORT_FORMATS, IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
+import { EXPORT_FORMATS } from '#contract/keys/file-formats.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import { MAX_USAGE_ENTRIES, USAGE_ORDERS } from '#contract/storage/usage.ts';
 import { addConnection, ESCAPES_HELP, integer, nonEmpty, severalNonEmpty } from '../options.ts';
@@ -15,7 +15,7 @@ import type { ImportFlags } from './files.ts';
 import type { HistoryFlags, RestoreFlags } from './history.ts';
 import type { ListFlags } from './list-lines.ts';
 import { addChanges, addRevert } from './program-changes.ts';
-import { defineDiff, withSecondCluster } from './program-diff.ts';
+import { defineDiff, withFileFormat, withSecondCluster } from './program-diff.ts';
 import { addManifests } from './program-manifests.ts';
 import { addWatch } from './program-watch.ts';
 import type { PutFlags } from './put.ts';
@@ -54,7 +54,7 @@ const OPERATION_HELP = 'an operation id from raftdeck keys operations, e.g. b12'
 const DRY_RUN_HELP = 'show what would change, without writing';
 const PREFIX_HELP = 'only keys with this prefix';
 /** These commands change keys too, so a script can pass --yes to all of them. */
-const NEVER_PROMPTING = ['put', 'restore', 'copy', 'move', 'lease', 'import', 'undo', 'resume'];
+const NEVER_PROMPTING = ['put', 'restore', 'copy', 'move', 'lease', 'undo', 'resume'];
 const revision = integer(0, Number.MAX_SAFE_INTEGER);
 const count = integer(1, Number.MAX_SAFE_INTEGER);
 
@@ -251,7 +251,6 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     '--format <format>',
     'file format (default: from the extension, else jsonl)',
   );
-  const imported = new Option('--format <format>', 'file format (default: detected)');
   decoding(scoped(common(keys.command('export'))))
     .description('export keys and values to a file (default: all keys)')
     .option(
@@ -265,22 +264,32 @@ function addFiles(keys: Command, output: Output, report: Report): void {
       const { exportKeys } = await import('./export.ts');
       report(await exportKeys(args, flags, output));
     });
-  withIncludeLeased(common(keys.command('import')))
+  withIncludeLeased(withFileFormat(common(keys.command('import'))))
     .description('import keys from a file')
     .argument(
       '[file]',
       'a file of keys in any supported format (default: standard input)',
       nonEmpty,
     )
-    .addOption(imported.choices(IMPORT_FORMATS))
     .option('--to <prefix>', 'add this prefix to every key')
-    .addOption(
-      new Option('--encoding <name>', 'text encoding (default: utf-8)').choices(IMPORT_ENCODINGS),
-    )
     .addOption(new Option('--skip-leased').hideHelp().conflicts('includeLeased'))
     .option('--skip-errors', 'import the valid entries of a file that has errors')
     .option('--overwrite', 'replace existing values')
-    .option('--except <key>', 'invert --overwrite for this key; may be repeated', severalNonEmpty)
+    .addOption(
+      new Option(
+        '--delete',
+        'also delete the keys below the prefix that the file lacks, except those with a lease; implies --overwrite',
+      )
+        .implies({ overwrite: true })
+        .conflicts('skipErrors'),
+    )
+    .option('--prefix <prefix>', 'the prefix for --delete (default: that of --to)')
+    .option(
+      '--except <key>',
+      'invert --overwrite for this key, and do not delete it; may be repeated',
+      severalNonEmpty,
+    )
+    .option('-y, --yes', 'run --delete without prompting')
     .option('--dry-run', DRY_RUN_HELP)
     .action(async (file: string | undefined, flags: ImportFlags) => {
       report(await (await load()).importKeys(file, flags, output));

@@ -30,6 +30,7 @@ import { bulkSteps, checkBulk, type PlanEtcd, withGrantedLease } from './bulk-pl
 import type { RunProgress } from './bulk-progress.ts';
 import { runBulk } from './bulk-runner.ts';
 import { checkCreateOnly, checkReading, firstStagedKey, readAndCheck } from './import-check.ts';
+import { checkDeletion } from './import-deletion.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import { findUnsettled, JournalRecovery, type OpenJournal } from './journal-recovery.ts';
 import { type CheckedRules, type ImportChoice, importSteps } from './key-import.ts';
@@ -107,32 +108,17 @@ export class BulkOperations implements Disposable {
 
   /** Streams a preview of a staged import. Each item holds the totals so far. Throws NotFound. */
   checkImport(
-    {
-      id,
-      overwrite,
-      includesLeased,
-      except,
-      listsAll,
-      ...choice
-    }: { id: string } & CheckedRules & ReadingChoice,
+    { id, format, encoding, ...rules }: { id: string } & CheckedRules & ReadingChoice,
     sink: StreamSink<ImportCheck>,
   ): StreamSource {
-    const read = this.imports.read.bind(this.imports, id, choice);
+    const read = this.imports.read.bind(this.imports, id, {
+      format,
+      encoding,
+      prefix: rules.prefix,
+    });
+    const { clock } = this.#retry;
     return pausable(sink, (signal) =>
-      readAndCheck(
-        this.#etcd,
-        read,
-        {
-          overwrite,
-          includesLeased,
-          except,
-          listsAll,
-          prefix: choice.prefix,
-        },
-        signal,
-        this.#retry.clock,
-        RoleCheck.begin(this.#access),
-      ),
+      readAndCheck(this.#etcd, read, rules, signal, clock, RoleCheck.begin(this.#access)),
     );
   }
 
@@ -157,8 +143,9 @@ export class BulkOperations implements Disposable {
     return this.#start(sink, stays, (role, signal) =>
       this.imports.beginOperation(id, async (file) => {
         checkReading(file, skipErrors);
+        if (choice.deletion) await checkDeletion(file, choice.deletion);
         const { path, count, isNew, liveLeases } = file;
-        const all = { ...choice, count, isNew, liveLeases, done: 0 };
+        const all = { ...choice, count, isNew, liveLeases, cursor: null };
         await role.checkSteps(() => importSteps(this.#startupReader, path, all, signal, role.keys));
         await checkCreateOnly(this.#etcd, file, choice);
         const work: Work = { kind: 'import', format: 'jsonl', count, isNew, liveLeases, ...choice };
@@ -405,7 +392,8 @@ export class BulkOperations implements Disposable {
     const { progress: resumeFrom, pending } = journal;
     const options = { ...retry, journal, resumeFrom, startRevision, pending, onProgress: publish };
     const writer = Object.assign(pinned, { replayKey: guardedKeyReplay(this.#etcd, retry.clock) });
-    const [edit, isUndo] = [editOf(journal.header.work), journal.header.work.kind === 'undo'];
+    const { work } = journal.header;
+    const [edit, isUndo] = [editOf(work), work.kind === 'undo'];
     const rejectsConflicts = edit?.keys !== undefined;
     const { thrown, ...end } = await runBulk(writer, steps, {
       ...options,
@@ -422,7 +410,8 @@ export class BulkOperations implements Disposable {
     if (this.#isDisposed && end.ended === 'cancelled') end.ended = null;
     try {
       try {
-        const deleted = isUndo ? await countDeleted(journal) : 0;
+        const isMixed = isUndo || (work.kind === 'import' && work.deletion !== undefined);
+        const deleted = isMixed ? await countDeleted(journal) : 0;
         if (deleted > 0) end.deleted = deleted;
         // This write fails if the disk is full.
         await journal.recordStop(end);

@@ -69,7 +69,7 @@ export async function checkCreateOnly(
   choice: ImportChoice,
 ): Promise<void> {
   if (!isCreateOnly) return;
-  const work = { ...choice, count, isNew, liveLeases, done: 0 };
+  const work = { ...choice, count, isNew, liveLeases, cursor: null };
   for await (const { changes } of importSteps(etcd, path, work, new AbortController().signal)) {
     if (changes.every(({ old }) => old === null)) continue;
     throw failure(

@@ -109,6 +109,7 @@ describe('the stored journal', () => {
     { kind: 'apply', count: 1, prefix: a, revision: 2, source, reverts: 4 },
     { kind: 'import', ...file, ...choice },
     { kind: 'import', ...file, ...choice, includesLeased: true, liveLeases: [7n] },
+    { kind: 'import', ...file, ...choice, deletion: { prefix: a, isAll: true, except: [b] } },
     { kind: 'undo', of: 'b1', writesPerKey: 2, edit, isOfRevert: true },
   ])('keeps every field of header %#', (work) => {
     const stored = { kind: 'begun', version: 1, startedAtMs: 1, etcdId: 2n, place: a, work };

@@ -67,6 +67,8 @@ type StoredWork =
       except: readonly Uint8Array[];
       revision: number;
       fileName?: string | undefined;
+      /** With it, the cursor is a key once all entries are processed. */
+      deletion?: { prefix: Uint8Array; isAll: boolean; except: Uint8Array[] } | undefined;
     }
   | {
       kind: 'undo';
@@ -418,7 +420,7 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
     }
     case 'import': {
       const { kind, format, count, isNew, overwrite, except, revision } = work;
-      const { fileName, includesLeased, liveLeases } = work;
+      const { fileName, includesLeased, liveLeases, deletion } = work;
       return {
         kind,
         format,
@@ -431,6 +433,9 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
         fileName,
         ...(includesLeased && { includesLeased }),
         ...(liveLeases?.length && { liveLeases }),
+        ...(deletion && {
+          deletion: { prefix: deletion.prefix, isAll: deletion.isAll, except: deletion.except },
+        }),
       };
     }
     case 'undo': {

@@ -11,12 +11,13 @@ import { isTooLarge, sizeSummaryOf } from '#common/values/summary-sizes.ts';
 import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
 import {
   type ImportCheck,
+  type ImportDeletion,
   type ImportSample,
   MAX_IMPORT_CHOICES,
 } from '#contract/keys/transfer.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { RoleCheck } from '../../users/role-check.ts';
-import type { BulkStep } from '../bulk-change.ts';
+import type { BulkStep, Cursor } from '../bulk-change.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged, type StagedPage } from '../files/staged-entries.ts';
 import { KeyLookup, nameOf } from '../key-lookup.ts';
@@ -24,6 +25,12 @@ import { revisionNow } from '../keys.ts';
 import { UsableLeases } from '../usable-leases.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import { type CopyRules, copyChange, copyVerdict, needsStep } from './copy-plan.ts';
+import {
+  type CheckedDeletion,
+  CommonFolder,
+  deletionSteps,
+  findExtraKeys,
+} from './import-deletion.ts';
 import type { StagedKeys } from './import-staging.ts';
 import { overlapReads } from './overlap-reads.ts';
 import { SampleLimit } from './sample-limit.ts';
@@ -31,6 +38,7 @@ import { SampleLimit } from './sample-limit.ts';
 export interface ImportChoice extends CopyRules {
   /** Keys for which `overwrite` is inverted. */
   except: readonly Uint8Array[];
+  deletion?: ImportDeletion | undefined;
   /** The revision of the preview. */
   revision: number;
 }
@@ -38,15 +46,17 @@ export interface ImportChoice extends CopyRules {
 /** See `keys.importCheck`. */
 export interface CheckedRules extends CopyRules {
   except?: readonly Uint8Array[] | undefined;
+  deletion?: CheckedDeletion | undefined;
   listsAll?: boolean | undefined;
   /** The prefix that was added to the keys of the file. */
   prefix?: Uint8Array | undefined;
 }
 
 interface ImportWork extends ImportChoice {
-  /** Number of entries in the file; `done` of them are already processed. */
+  /** Number of entries in the file. */
   count: number;
-  done: number;
+  /** The number of entries that are already processed or, after all of them, the last key that was deleted. */
+  cursor: Cursor | null;
   /** See StagedKeys. */
   isNew?: Uint8Array | undefined;
   liveLeases?: readonly bigint[] | undefined;
@@ -83,6 +93,7 @@ export async function* checkImport(
   };
   const join = { from: new Uint8Array(), to: choice.prefix ?? new Uint8Array() };
   let unjoined: Uint8Array | undefined;
+  const folder = new CommonFolder();
   const samples = new Samples(choice.listsAll);
   const isNew = new Uint8Array(Math.ceil(file.count / 8));
   file.deferred = samples.deferred;
@@ -121,6 +132,7 @@ export async function* checkImport(
     for (const [i, found] of all.entries()) {
       const { key } = found.entry;
       counts.scanned += 1;
+      folder.add(key);
       if (lacksSeparator(join, key)) unjoined ??= new Uint8Array(key);
       if (!role.keys.canRead(key)) {
         counts.unreadable += 1;
@@ -151,7 +163,11 @@ export async function* checkImport(
   }
   file.isNew = isNew;
   file.liveLeases = leases.all;
-  yield { ...report(true), ...role.verdict() };
+  const { deletion, listsAll } = choice;
+  const prefix = deletion?.prefix ?? folder.prefix;
+  const options = deletion && { ...deletion, prefix, revision, listsAll, role };
+  const extra = options && (await findExtraKeys(etcd, file, options, signal));
+  yield { ...report(true), ...(extra && { extra }), ...role.verdict() };
 }
 
 function leaseOf(
@@ -232,18 +248,34 @@ function summaryWithoutDecoder(key: Uint8Array, values: ChangedValues): ValueSum
 }
 
 /**
- * Yields the steps of an import, starting after the first `done` entries.
+ * Yields the remaining steps of an import: first the writes, so that a renamed key is never missing, then the deletions.
  * A key modified since the preview gets a failing condition, so it is skipped and reported.
  */
 export async function* importSteps(
   etcd: PlanEtcd,
   path: string,
-  { except, revision, count, done, isNew = new Uint8Array(), liveLeases, ...choice }: ImportWork,
+  work: ImportWork,
+  signal: AbortSignal,
+  access?: KeyAccess,
+): AsyncGenerator<BulkStep, undefined> {
+  const { cursor, deletion, revision } = work;
+  const isDeleting = cursor instanceof Uint8Array;
+  if (!isDeleting) yield* writeSteps(etcd, path, work, signal, access);
+  if (deletion === undefined) return;
+  const position = isDeleting ? { revision, after: cursor } : { revision };
+  yield* deletionSteps(etcd, path, deletion, position, signal);
+}
+
+async function* writeSteps(
+  etcd: PlanEtcd,
+  path: string,
+  { except, revision, count, cursor, isNew = new Uint8Array(), liveLeases, ...choice }: ImportWork,
   signal: AbortSignal,
   access?: KeyAccess,
 ): AsyncGenerator<BulkStep, undefined> {
   const others = new Set(except.map(nameOf));
   const live = new Set(liveLeases);
+  const done = (cursor as number | null) ?? 0;
   const read = async ({ at, entries }: StagedPage) => {
     // New keys need no second lookup: if one exists now, its condition fails.
     const known = entries.filter((_, i) => !hasBit(isNew, at + i));

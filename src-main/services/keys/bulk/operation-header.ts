@@ -1,6 +1,7 @@
 /** Describes what an operation does, which is enough to resume it and to list it. */
 import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
 import type { EditVerb } from '#contract/keys/operations.ts';
+import type { ImportDeletion } from '#contract/keys/transfer.ts';
 
 /** An operation that applies the differences of a comparison. */
 export interface ApplyWork {
@@ -42,6 +43,7 @@ export type Work =
       /** See StagedKeys. */
       liveLeases?: readonly bigint[] | undefined;
       except: readonly Uint8Array[];
+      deletion?: ImportDeletion | undefined;
       revision: number;
       fileName?: string | undefined;
       /** Number of entries in the file. */

@@ -163,13 +163,7 @@ async function* stepsOf(
   } else if (work.kind === 'import') {
     const path = folder.importPath(id);
     if (work.isNew === undefined) await convertLegacyImport(path, work.format, signal);
-    yield* importSteps(
-      etcd,
-      path,
-      { ...work, done: (cursor as number | null) ?? 0 },
-      signal,
-      access,
-    );
+    yield* importSteps(etcd, path, { ...work, cursor }, signal, access);
   } else {
     // The operation was dismissed while its undo started.
     throw failure('NotFound', keysMessage('operationUnknown'));

@@ -55,4 +55,4 @@ export const READING_COMMANDS: ReadingCommand[] = [
 
 /** The other commands that take --endpoints. They write, read the data folder, or need Raftdeck's own nodes. */
 export const OTHER_COMMANDS =
-  /^(connections |members |exec|fault|requests|storage disarm|keys (put|lease|import|undo|resume|cancel|forget|operations))/;
+  /^(options|connections |members |exec|fault|requests|storage disarm|keys (put|lease|import|undo|resume|cancel|forget|operations))/;

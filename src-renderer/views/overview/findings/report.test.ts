@@ -107,7 +107,9 @@ it('keeps the names of members and clusters as text', () => {
     diagnosis: diagnosis([finding('slow-disk', name, { symptoms: [finding('slow-peer', name)] })]),
     events: [event('noLeader', name, {})],
   });
-  const parts = reportOf(o, name, en).split('a\\|b\\`c\\`\\<img src=x\\> \\# \\[d\\](e)');
+  // The cluster's name shows its line break as an escape, as everywhere in the app.
+  const report = reportOf(o, name, en).replace('\\\\x0a', ' ');
+  const parts = report.split('a\\|b\\`c\\`\\<img src=x\\> \\# \\[d\\](e)');
   expect(parts).toHaveLength(8);
   expect(parts.join('')).not.toContain('img');
 });

@@ -31,7 +31,9 @@ const summary = $derived.by(() => {
     });
   if (isUndone && writesPerKey > 1) return w('undoneMove', { n });
   if (verb === 'undo' || verb === 'redo') return w(`done_${verb}`, { n });
-  return w('doneAt', { done: w(`done_${verb}`, { n }), revision });
+  if (!deleted) return w('doneAt', { done: w(`done_${verb}`, { n }), revision });
+  const done = w(deleted === n ? 'done_delete' : 'doneMixed', { n: deleted, written: n - deleted });
+  return w('doneAt', { done, revision });
 });
 const left = $derived((progress.left ?? 0) / writesPerKey);
 /** Whether any keys may have been skipped. Listing them is slow after a large operation, so it is avoided otherwise. */

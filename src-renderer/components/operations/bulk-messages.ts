@@ -92,6 +92,10 @@ const en = {
   done_delete: { one: '{n} key deleted', other: '{n} keys deleted' },
   done_copy: { one: '{n} key copied', other: '{n} keys copied' },
   done_move: { one: '{n} key moved', other: '{n} keys moved' },
+  doneMixed: {
+    one: '{n} key deleted, {written} written',
+    other: '{n} keys deleted, {written} written',
+  },
   done_write: { one: '{n} key written', other: '{n} keys written' },
   done_change: { one: '{n} key changed', other: '{n} keys changed' },
   done_revert: { one: '{n} key reverted', other: '{n} keys reverted' },
@@ -218,6 +222,7 @@ const zh: Translation<typeof en> = {
   done_delete: '已删除 {n} 个键',
   done_copy: '已复制 {n} 个键',
   done_move: '已移动 {n} 个键',
+  doneMixed: '删除了 {n} 个键，写入了 {written} 个键',
   done_write: '已写入 {n} 个键',
   done_change: '已更改 {n} 个键',
   done_revert: '已还原 {n} 个键',

@@ -100,6 +100,17 @@ it('copied delete, undo, export and import commands contain only the necessary f
       }),
       `import --cluster dev --escapes --format etcdctl --to /b/ --skip-errors --overwrite --except '/\\xc3\\xbc' a.jsonl`,
     ],
+    [
+      importCommand(target, 'a.yaml', {
+        overwrite: true,
+        except: [],
+        format: null,
+        to: new Uint8Array(),
+        skipErrors: false,
+        deletion: { prefix: utf8Encode('/a/'), isAll: true, except: [utf8Encode('/a/b')] },
+      }),
+      'import --cluster dev --overwrite --delete --prefix /a/ --except /a/b a.yaml',
+    ],
   ];
   for (const [line, text] of lines) expect(line('bash')).toBe(`raftdeck keys ${text}`);
 });

@@ -5,6 +5,7 @@
 import type { ClusterKind } from '#contract/clusters/summary.ts';
 import type { BulkAction, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { MAX_COMMAND_KEYS } from '#contract/keys/bulk-limits.ts';
+import type { ImportDeletion } from '#contract/keys/transfer.ts';
 import { equalBytes, utf8Decode } from '../bytes.ts';
 import { inShell, markValue, type ShellText } from './command.ts';
 import { operands } from './etcdctl.ts';
@@ -29,6 +30,8 @@ export interface ImportRule {
   to: Uint8Array;
   skipErrors: boolean;
   includesLeased?: boolean;
+  /** It must have `isAll`, and needs `overwrite`. */
+  deletion?: ImportDeletion | undefined;
 }
 
 /** Bytes are a key or part of a key. A string is an argument that needs no key escapes. */
@@ -79,7 +82,7 @@ export function exportCommand(
 export function importCommand(
   target: CommandTarget,
   file: string,
-  { overwrite, except, format, encoding, to, skipErrors, includesLeased }: ImportRule,
+  { overwrite, except, format, encoding, to, skipErrors, includesLeased, deletion }: ImportRule,
 ): ShellText {
   const options: KeysWord[] = [
     ...(format === null ? [] : ['--format', format]),
@@ -88,7 +91,8 @@ export function importCommand(
     ...(includesLeased ? ['--include-leased'] : []),
     ...(skipErrors ? ['--skip-errors'] : []),
     ...(overwrite ? ['--overwrite'] : []),
-    ...except.flatMap((key) => ['--except', key]),
+    ...(deletion === undefined ? [] : ['--delete', '--prefix', deletion.prefix]),
+    ...[...except, ...(deletion?.except ?? [])].flatMap((key) => ['--except', key]),
   ];
   return keysCommand(target, 'import', options, [file]);
 }

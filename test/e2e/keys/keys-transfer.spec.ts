@@ -36,6 +36,49 @@ async function drop(page: Page, path: string): Promise<void> {
 test.describe('key export and import', () => {
   test.skip(!hasEtcd, 'etcdctl is not on PATH');
 
+  test('lists the keys that are only in the cluster unticked, and deletes the ticked ones', async ({
+    page,
+    target: { nodes, client },
+  }, info) => {
+    const names = () => etcdctl(nodes, 'get', '/g', '--prefix', '--keys-only').stdout.match(/\S+/g);
+    for (const key of ['/g/kept', '/g/old', '/g/older', '/g2/sibling']) await client.put(key, '1');
+    const lease = etcdctl(nodes, 'lease', 'grant', '600').stdout.split(' ')[1] ?? '';
+    etcdctl(nodes, 'put', '/g/lock', 'held', '--lease', lease);
+    const before = names();
+    const path = info.outputPath('app.yaml');
+    await writeFile(path, '/g/kept: "1"\n/g/new: "1"\n');
+    await goTo(page, 'keys');
+    await importFrom(page, path);
+    await expect(page.getByTestId('import-extra-key')).toHaveText(['/g/old', '/g/older']);
+    await expect(
+      page.getByTestId('import-extra').getByRole('checkbox', { checked: true }),
+    ).toHaveCount(0);
+    await expect(page.getByTestId('import-run')).toHaveText('Import 1 key');
+    await page.getByRole('checkbox', { name: 'Delete /g/older' }).check();
+    await expect(page.getByTestId('import-run')).toHaveText('Import 1 key, delete 1');
+    await expectAccessible(page, 'import-dialog');
+    await screenshots(page, 'import-extra');
+    await page.getByTestId('import-run').click();
+    await expect(page.getByTestId('bulk-outcome')).toContainText('1 key deleted, 1 written');
+    expect(names()).toEqual(['/g/kept', '/g/lock', '/g/new', '/g/old', '/g2/sibling']);
+    await page.getByTestId('import-undo').click();
+    await expect(page.getByTestId('bulk-outcome')).toContainText('Undone');
+    expect(names()).toEqual(before);
+    await page.getByTestId('import-close').click();
+
+    // A list that is cut short is counted completely before all its keys are deleted.
+    await putMany(client, 250, (i) => [`/g/z/${i}`, '1']);
+    await importFrom(page, path);
+    await expect(page.getByTestId('import-extra-key')).toHaveCount(200);
+    await page.getByTestId('import-delete-all').click();
+    await expect(page.getByTestId('import-run')).toHaveText('Import 1 key, delete 252');
+    await page.getByRole('checkbox', { name: 'Delete /g/older' }).uncheck();
+    await page.getByTestId('import-run').click();
+    await expect(page.getByTestId('bulk-outcome')).toContainText('251 keys deleted, 1 written');
+    expect(names()).toEqual(['/g/kept', '/g/lock', '/g/new', '/g/older', '/g2/sibling']);
+    etcdctl(nodes, 'lease', 'revoke', lease);
+  });
+
   test('round-trips keys through files, previews conflicts, undoes an import and reports invalid lines', async ({
     page,
     target: { nodes, client },

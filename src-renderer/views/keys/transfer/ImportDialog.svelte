@@ -30,6 +30,15 @@ const progressText = $derived.by(() => {
   return w('checking', { scanned, total: formatInteger(check?.total ?? 0) });
 });
 
+/** --delete cannot select single keys, or keep existing values. */
+const hasCommand = $derived(run.deletes === 0 || (run.deletesAll && run.overwrite));
+const runLabel = $derived.by(() => {
+  const [n, deleted] = [(check?.adds ?? 0) + run.changes, run.deletes];
+  if (run.isAmbiguous) return w('import');
+  if (deleted === 0) return w('run', { n });
+  return n === 0 ? w('runDelete', { n: deleted }) : w('runMixed', { n, deleted });
+});
+
 function take(files: FileList | null | undefined): void {
   const file = files?.[0];
   if (file !== undefined) void run.uploadFile(file);
@@ -50,7 +59,7 @@ const intro = $derived.by(() => {
 </script>
 
 <ChangeDialog
-  command={phase === 'checked' && !run.isAmbiguous && run.canRun
+  command={phase === 'checked' && !run.isAmbiguous && run.canRun && hasCommand
     ? importCommand(commandTarget, run.fileName, {
         overwrite: run.overwrite,
         except: run.except,
@@ -59,6 +68,7 @@ const intro = $derived.by(() => {
         to: typedBytes(run.prefix),
         skipErrors: run.skipErrors,
         includesLeased: run.includesLeased,
+        deletion: run.deletion,
       })
     : null}
   {run}
@@ -111,11 +121,11 @@ const intro = $derived.by(() => {
     {#if phase === 'checked' && check !== null}
       <Button onclick={() => input?.click()}>{w('another')}</Button>
       <Button
-        variant="primary"
+        variant={run.deletes > 0 ? 'danger' : 'primary'}
         disabled={!run.canRun}
         testid="import-run"
         onclick={() => run.run()}
-      >{run.isAmbiguous ? w('import') : w('run', { n: check.adds + run.changes })}</Button>
+      >{runLabel}</Button>
     {/if}
   {/snippet}
 </ChangeDialog>

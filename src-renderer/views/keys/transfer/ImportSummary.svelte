@@ -12,6 +12,7 @@ import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { displayBytes, displayShort, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import ImportDifference from './ImportDifference.svelte';
+import ImportExtraKeys from './ImportExtraKeys.svelte';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
 
@@ -112,6 +113,7 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
       {/if}
     </ul>
   {/if}
+  {#if check.extra?.count}<ImportExtraKeys {run} extra={check.extra} />{/if}
 {/if}
 
 <style>

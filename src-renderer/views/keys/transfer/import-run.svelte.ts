@@ -5,7 +5,7 @@ import { RowRequests } from '#components/values/row-requests.ts';
 import type { CompareSummary } from '#contract/compare/compare.ts';
 import type { ChangedValues } from '#contract/history/history.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
-import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
+import type { ImportCheck, ImportDeletion, ImportedFile } from '#contract/keys/transfer.ts';
 import type { ForbiddenKeys } from '#contract/users/users.ts';
 import { equalBytes, typedBytes } from '#lib/bytes.ts';
 import { MAX_IMPORT_CHUNK_BYTES } from '#lib/limits.ts';
@@ -19,6 +19,9 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   /** Whether existing keys are overwritten. The keys in `except` get the opposite treatment. */
   overwrite = $state(false);
   except = $state.raw<readonly Uint8Array[]>([]);
+  /** Whether the keys that are only in the cluster are deleted. Those in `deletionExcept` get the opposite treatment. */
+  deletesAll = $state(false);
+  deletionExcept = $state.raw<readonly Uint8Array[]>([]);
   /** The format that the user chose, or null to detect it. */
   format = $state<ImportFormat | null>(null);
   encoding = $state<ImportEncoding | undefined>();
@@ -55,10 +58,21 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     (this.check?.kept ?? 0) + (this.check?.changes ?? 0) - this.changes,
   );
 
+  readonly deletes: number = $derived.by(() => {
+    const others = this.deletionExcept.length;
+    return this.deletesAll ? (this.check?.extra?.count ?? 0) - others : others;
+  });
+  readonly deletion: ImportDeletion | undefined = $derived.by(() => {
+    const prefix = this.check?.extra?.prefix;
+    if (prefix === undefined || this.deletes === 0) return undefined;
+    return { prefix, isAll: this.deletesAll, except: [...this.deletionExcept] };
+  });
+
   /** The keys that the import would write although the user may not, without those that the user keeps. */
   readonly forbidden: ForbiddenKeys = $derived.by(() => {
     const { count = 0, keys: all = [] } = this.check?.forbidden ?? {};
-    const keys = all.filter((key) => !this.except.some((other) => equalBytes(other, key)));
+    const kept = [...this.except, ...this.deletionExcept];
+    const keys = all.filter((key) => !includes(kept, key));
     return { count: count - (all.length - keys.length), keys };
   });
 
@@ -70,7 +84,8 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   protected get writes(): number {
     const { check, skipErrors } = this;
     if (check === null || (check.faultCount > 0 && !skipErrors)) return 0;
-    return this.isAmbiguous || this.forbidden.count > 0 ? 0 : check.adds + this.changes;
+    if (this.isAmbiguous || this.forbidden.count > 0) return 0;
+    return check.adds + this.changes + this.deletes;
   }
 
   /** Whether the user has yet to choose the format or the encoding. */
@@ -127,20 +142,35 @@ export class ImportRun extends ChangeRun<ImportCheck> {
 
   /** Returns whether an existing key will get the value from the file. */
   takes(key: Uint8Array): boolean {
-    return this.overwrite !== this.except.some((other) => equalBytes(other, key));
+    return this.overwrite !== includes(this.except, key);
   }
 
   /** Sets whether one existing key is overwritten. */
   choose(key: Uint8Array, takesFile: boolean): void {
-    if (this.takes(key) === takesFile) return;
-    const others = this.except.filter((other) => !equalBytes(other, key));
-    this.except = takesFile === this.overwrite ? others : [...others, key];
+    this.except = withKey(this.except, key, takesFile !== this.overwrite);
   }
 
-  /** Starts the preview again and resets the per-key choices. */
+  isDeleted(key: Uint8Array): boolean {
+    return this.deletesAll !== includes(this.deletionExcept, key);
+  }
+
+  chooseDeleted(key: Uint8Array, isDeleted: boolean): void {
+    this.deletionExcept = withKey(this.deletionExcept, key, isDeleted !== this.deletesAll);
+  }
+
+  /** Starts another preview if this one has not counted all deletions, or may count them as forbidden. */
+  chooseAllDeleted(isDeleted: boolean): void {
+    this.deletesAll = isDeleted;
+    this.deletionExcept = [];
+    if (isDeleted ? this.check?.extra?.hasMore : this.check?.forbidden) super.startCheck();
+  }
+
+  /** Starts the preview again and resets the per-key choices. The prefix may have changed, so nothing stays ticked. */
   override startCheck(): void {
-    if (this.#id === '') return;
+    if (this.#id === '' || this.phase === 'checking') return;
     this.except = [];
+    this.deletesAll = false;
+    this.deletionExcept = [];
     super.startCheck();
   }
 
@@ -168,6 +198,12 @@ export class ImportRun extends ChangeRun<ImportCheck> {
       prefix,
       encoding,
       includesLeased,
+      // A prefix that is not a folder would also match its siblings, as /app matches /app2/.
+      deletion: {
+        prefix: this.prefix.endsWith('/') ? prefix : undefined,
+        isAll: this.deletesAll,
+        except: [],
+      },
     };
     this.task.run(this.client, 'keys.importCheck', input, {
       ...handlers,
@@ -179,9 +215,18 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   protected openRun(revision: number, handlers: StreamHandlers<'keys.importRun'>): void {
-    const { clusterId, overwrite, includesLeased, skipErrors, fileName } = this;
-    const choice = { overwrite, includesLeased, except: [...this.except], skipErrors };
+    const { clusterId, overwrite, includesLeased, skipErrors, fileName, deletion } = this;
+    const choice = { overwrite, includesLeased, except: [...this.except], skipErrors, deletion };
     const input = { clusterId, id: this.#id, ...choice, revision, fileName, stays: true };
     this.task.run(this.client, 'keys.importRun', input, handlers);
   }
+}
+
+function includes(keys: readonly Uint8Array[], key: Uint8Array): boolean {
+  return keys.some((other) => equalBytes(other, key));
+}
+
+function withKey(keys: readonly Uint8Array[], key: Uint8Array, isListed: boolean): Uint8Array[] {
+  const others = keys.filter((other) => !equalBytes(other, key));
+  return isListed ? [...others, key] : others;
 }

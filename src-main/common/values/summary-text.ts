@@ -28,7 +28,7 @@ import { rankOf } from './object-fields.ts';
 import { CHECKED_CHARS } from './preview.ts';
 import { NO_SUMMARY } from './summary-sizes.ts';
 import { type Difference, isInPlace, listDifferences } from './tree/differences.ts';
-import { readTrees, type ValueTree } from './tree/read.ts';
+import { hasFieldNames, readTrees, type ValueTree } from './tree/read.ts';
 import { LINE_FIELD, readExactLines, readLines } from './tree/read-lines.ts';
 import { type Field, printNode } from './tree/tree.ts';
 
@@ -71,7 +71,7 @@ export function summarizeLines(texts: Texts, options: TextOptions): CompareSumma
 }
 
 function summarizeComparison(comparison: Comparison): CompareSummary | null {
-  const { trees, kind, isSecret } = comparison;
+  const { trees, texts, kind, isSecret } = comparison;
   const ranked = listDifferences(...trees).map((change) => {
     const field = (change.to ?? change.from) as Field;
     const part = change.isComment ? Infinity : kind === 'object' ? rankOf(field) : 0;
@@ -93,7 +93,10 @@ function summarizeComparison(comparison: Comparison): CompareSummary | null {
     .slice(0, MAX_OTHERS)
     .map(({ left, right }) => ({ left, right }));
   const lines = first.lines + ranked.length - 1;
-  return { ...first, lines, ...(others.length > 0 && { others }) };
+  const isText =
+    [first, ...next].some((one) => one.isText) ||
+    !(hasFieldNames(trees[0], texts[0]) || hasFieldNames(trees[1], texts[1]));
+  return { ...first, lines, ...(others.length > 0 && { others }), ...(isText && { isText }) };
 }
 
 function allTextsOf({ texts, outer }: Comparison): readonly string[] {
@@ -137,17 +140,18 @@ function describe(
   const hiddenIn = (text: string) => findHiddenAfter(`${shown.at(-1) ?? ''}: `, text, known);
   const label = (names: readonly string[], text: string) =>
     cut(names.length === 0 ? text : `${printPath(names, known.credentials)}: ${text}`);
+  const counted = { lines: 1, ...((isComment || shown.length === 0) && { isText: true as const }) };
   if (from === undefined || to === undefined || isMoved) {
     const side = (one: Field | undefined, text: string) =>
       one ? label(one === field ? shown : nameOf(one), printHidden(text, hiddenIn(text))) : null;
-    return { left: side(from, old), right: side(to, current), lines: 1 };
+    return { left: side(from, old), right: side(to, current), ...counted };
   }
   const [lead = '', lineName] = (isLine && !isQuoted && LINE_FIELD.exec(old)) || [];
   const isSameField = lineName !== undefined && current.startsWith(lead);
   const start = isSameField ? lead.length : 0;
   const [left, right] = withoutCommonStart(old.slice(start), current.slice(start), hiddenIn);
   const name = isSameField ? [...shown, lineName] : shown;
-  return { left: label(name, left || '""'), right: cut(right || '""'), lines: 1 };
+  return { left: label(name, left || '""'), right: cut(right || '""'), ...counted };
 }
 
 function findHiddenAfter(lead: string, text: string, surroundings: Surroundings): Span[] {
@@ -230,7 +234,7 @@ export function summarizeEnds(before: string, after: string): CompareSummary {
   const shown = printHidden(content, hidden, content.length - kept.length);
   const lead = kept === content ? shown : `…${shown}`;
   const end = (text: string) => (lead + text.slice(content.length)).slice(0, MAX_CHARS) || null;
-  return { left: end(before), right: end(after), lines: 1 };
+  return { left: end(before), right: end(after), lines: 1, isText: true };
 }
 
 /** Keeps the last word of a long common start, or the times of two timestamps of the same day. */

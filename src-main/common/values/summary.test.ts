@@ -582,7 +582,7 @@ it.each([
   ['{"a":1}', '{"a":1}\n', '{"a":1}', '{"a":1}\n'],
   ['', ' ', null, ' '],
 ])('shows the final whitespace in which %j and %j differ', async (before, after, left, right) => {
-  expect(await summaryOf('/a', before, after)).toEqual({ left, right, lines: 1 });
+  expect(await summaryOf('/a', before, after)).toEqual({ left, right, lines: 1, isText: true });
 });
 
 it('masks a credential that has gained a final newline', async () => {

@@ -194,6 +194,8 @@ export interface CompareSummary {
   lines: number;
   /** The next few differences, for a row that has space for them. `lines` includes them. */
   others?: Pick<CompareSummary, 'left' | 'right'>[];
+  /** What looks like the name of a field may be part of a plain text, such as `Error:`. */
+  isText?: true;
   /** The text is left out, because it looks like a credential. */
   isMasked?: true;
   /** The path of the masked field, up to its first sensitive name. `others` may then describe further fields. */

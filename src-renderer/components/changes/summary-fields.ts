@@ -7,8 +7,6 @@ type Summary = CompareSummary | ValueSummary;
 
 /** A field's path with its colon, and its value. A quoted line has no path. */
 export const FIELD = /^(?!")(\S+:) (.+)$/s;
-/** A comment and the end of a text are no fields, even if they contain a colon. */
-const NO_FIELD = /^(?:[#;…]|\/\/)/;
 
 /** Returns a summary that has only the names of the changed fields. The start of a created or deleted value has none. */
 export function withoutValues(summary: Summary, isChanged: boolean): Summary {
@@ -18,7 +16,7 @@ export function withoutValues(summary: Summary, isChanged: boolean): Summary {
   const fields = [maskedField ?? nameOf(summary), ...others.map(nameOf)].filter(
     (name) => name !== undefined,
   );
-  if (!isChanged || fields.length === 0) return hidden;
+  if (!isChanged || summary.isText || fields.length === 0) return hidden;
   // The count of further differences assumes that one field is named.
   const lines = summary.lines - fields.length + 1;
   return { ...hidden, lines, maskedField: [...new Set(fields)].join(', ') };
@@ -26,6 +24,5 @@ export function withoutValues(summary: Summary, isChanged: boolean): Summary {
 
 /** Only the left side names a field that both sides have. */
 function nameOf({ left, right }: Pick<Summary, 'left' | 'right'>): string | undefined {
-  const text = left ?? right ?? '';
-  return NO_FIELD.test(text) ? undefined : FIELD.exec(text)?.[1]?.slice(0, -1);
+  return FIELD.exec(left ?? right ?? '')?.[1]?.slice(0, -1);
 }

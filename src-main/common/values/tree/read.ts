@@ -3,7 +3,7 @@ import { readLines } from './read-lines.ts';
 import { readSettings, VARIABLE } from './read-settings.ts';
 import { readToml } from './read-toml.ts';
 import { readYaml } from './read-yaml.ts';
-import { createNode, isScalar, type Parsed, type ValueNode } from './tree.ts';
+import { createNode, isScalar, leavesOf, type Parsed, rootField, type ValueNode } from './tree.ts';
 
 export interface ValueTree {
   /** `yaml` includes JSON. With `lines`, the root is the list of the lines that are not empty. */
@@ -24,6 +24,9 @@ const VALUE_LINE = /^[ \t]*[^\s[].*[=:]/m;
 
 /** A line other than a comment, a section, or a number or boolean that is assigned without spaces. */
 const TOML_LINE = /^(?!\s*$|#|\[[\w.-]+\]$|[\w.-]+=(?:[-+]?[\d.]+|true|false)$)/m;
+
+/** A name that prose does not put before a colon, unlike `Error` or `next step`. */
+const SETTING_NAME = /^(?![\p{Lu}\p{Lo}])\S+$/u;
 
 export function startsLikeSettings(text: string): boolean {
   return SETTINGS_START.test(FIRST_LINE.exec(text)?.[1] ?? '') && VALUE_LINE.test(text);
@@ -56,6 +59,24 @@ export function readTrees<const Texts extends readonly string[]>(
     root: readLines(text),
     comments: [] as ValueNode[],
   })) as Trees<Texts>;
+}
+
+/**
+ * Returns whether the names in a tree are those of fields. Plain text such as `Error: disk full` or `x = y` is also
+ * valid YAML or INI, but its names are part of the value.
+ */
+export function hasFieldNames({ format, root }: ValueTree, text: string): boolean {
+  if (format === 'lines') return false;
+  if (format === 'wire' || text.trimStart().startsWith('{')) return true;
+  const names = leavesOf(rootField(root)).map(({ node }) => node.name);
+  const isNested = root.kind === 'map' && root.children.some(({ kind }) => kind === 'map');
+  if (isNested || /^\s*\[\s*\{/.test(text)) return true;
+  return names.length > 1 && (format !== 'yaml' || names.every(isSettingName));
+}
+
+/** An item of a list has no name. */
+function isSettingName(name: string): boolean {
+  return name === '' || SETTING_NAME.test(name);
 }
 
 /** Returns the formats to try, the strictest first. */

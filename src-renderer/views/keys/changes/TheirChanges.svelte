@@ -1,5 +1,6 @@
 <!-- Lists the fields that another client has changed since the user began to edit. -->
 <script lang="ts">
+import { hasFieldNames, readTrees } from '#common/values/tree/read.ts';
 import Button from '#components/controls/Button.svelte';
 import AlignedDiff from '#components/values/AlignedDiff.svelte';
 import { valueMessages } from '#components/values/messages.ts';
@@ -38,7 +39,10 @@ const nearest = $derived(findNearest(changes, held));
 const first = $derived(
   Math.max(0, Math.min(nearest - MAX_FIELDS / 2, changes.length - MAX_FIELDS)),
 );
-const hasNames = $derived(changes.some(({ name }) => name !== ''));
+const hidesNames = $derived(
+  isHidden() && !hasFieldNames(readTrees([held.text, held.baseText])[0], held.text),
+);
+const hasNames = $derived(!hidesNames && changes.some(({ name }) => name !== ''));
 const title = $derived.by(() => {
   const { revision, baseText, text } = held;
   if (changes.length > 0) return w('theirFields', { n: changes.length, revision });
@@ -81,7 +85,7 @@ function centreNearest(list: HTMLElement): void {
       {@const isSecret = isMasked && maskedName !== null}
       <div class="field" data-testid="their-field">
         <span class="line faint">{hasLines ? line : ''}</span>
-        <span class:name={hasNames}>{displayText(isSecret ? maskedName : name)}</span>
+        <span class:name={hasNames}>{hasNames ? displayText(isSecret ? maskedName : name) : ''}</span>
         <span class="values">
           {#if isHidden()}<span class="note faint">{valueText('hiddenPreview')}</span>
           {:else if isSecret}<span class="note faint">{valueText('maskedPreview')}</span>

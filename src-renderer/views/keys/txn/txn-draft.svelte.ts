@@ -1,4 +1,5 @@
 import { isSensitive } from '#common/values/sensitive.ts';
+import { hasMaskedPreview } from '#components/values/masked-rows.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes, equalBytes, isPlainText, plainText, typedBytes } from '#lib/bytes.ts';
@@ -119,7 +120,8 @@ export class TxnDraft {
 }
 
 function formText({ key, value }: KeyDetail): string | null {
-  if (!isPlainText(value) || isSensitive(key, value)) return null;
+  if (!isPlainText(value) || isSensitive(key, value) || hasMaskedPreview({ key, value }))
+    return null;
   const text = plainText(value);
   // A text area drops carriage returns.
   return !text.includes('\r') && equalBytes(typedBytes(text), value) ? text : null;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { KeyDetail } from '#contract/keys/rows.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { memoryStorage } from '#lib/text-storage.ts';
 import { FakeClient } from '#testing/fake-client.ts';
@@ -26,6 +27,16 @@ describe('TxnDraft', () => {
       success: [{ kind: 'put', key: utf8Encode('a'), value: utf8Encode('1'), lease: 'ff' }],
       failure: [{ kind: 'delete', key: utf8Encode('p/'), prefix: true }],
     });
+  });
+
+  it.each([
+    ['/db/host', 'pg.internal', { kind: 'put', value: 'pg.internal' }],
+    ['/db/password', 'marzipan', { kind: 'get', value: '' }],
+    ['/db/url', 'postgres://shop:marzipan@pg/shop', { kind: 'get', value: '' }],
+  ])('prefills the value of %s only if its row has no mask', (key, value, row) => {
+    const draft = new TxnDraft();
+    draft.preset({ key: utf8Encode(key), value: utf8Encode(value), modRevision: 7 } as KeyDetail);
+    expect(draft.success).toMatchObject([{ key, ...row }]);
   });
 
   it('builds no transaction while a row is invalid', () => {

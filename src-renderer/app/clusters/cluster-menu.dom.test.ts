@@ -69,11 +69,12 @@ test('the menu starts with its commonest entries, and with Start while the clust
   expect((await openMenu('b'))[0]).toBe('Start cluster');
 });
 
-test('only a cluster without keys is offered the sample application', async () => {
+test('only a cluster without keys is offered the sample application, which moves no other entry', async () => {
   const { fake, openMenu } = openWindow(...['a', 'b'].map((id) => summary({ id, name: id })));
   fake.answer('keys.list', ({ clusterId }) => ({ rows: clusterId === 'a' ? [{}] : [] }) as never);
-  expect(await openMenu('a')).not.toContain('Start the sample application');
-  expect(await openMenu('b')).toContain('Start the sample application');
+  const usual = await openMenu('a');
+  expect(usual).not.toContain('Start the sample application');
+  expect(await openMenu('b')).toEqual([...usual, 'Start the sample application']);
 });
 
 test('Back up… opens the backups of its own cluster', async () => {

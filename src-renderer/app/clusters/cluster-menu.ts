@@ -83,7 +83,6 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
       },
     !isStopped && exportItem,
     can(cluster, 'leasePause') && !cluster.readOnly && leaseExpiryItem(app, cluster),
-    ...app.samples.menuItems(cluster),
   ];
   const protection: Group = [
     ...(can(cluster, 'write') ? protectionItems(app, cluster) : []),
@@ -118,7 +117,9 @@ export function clusterMenu(app: AppState, cluster: ClusterSummary): MenuItem[] 
     isChangeable && can(cluster, 'raft') && { ...reset, danger: true },
     cluster.kind !== 'test' && { ...remove, danger: true },
   ];
-  return withSeparators([use, protection, settings, manage, irreversible]);
+  // The menu is already open when the check for keys ends, so only at the end does this entry move no other.
+  const sample = app.samples.menuItems(cluster);
+  return withSeparators([use, protection, settings, manage, irreversible, sample]);
 }
 
 function withSeparators(groups: readonly Group[]): MenuItem[] {

@@ -159,3 +159,15 @@ describe('headings', () => {
     expect(onScreen(other, 22)).toBe(onScreen(list, 22));
   });
 });
+
+it('keeps the last rows in place when the message bar closes, until the user scrolls away', () => {
+  const list = new VirtualWindow();
+  list.resize(100, 20, 400);
+  list.reveal(99);
+  list.resize(100, 20, 434, -1, { hasToggled: true, reservedPx: 0 });
+  list.resize(100, 20, 434);
+  expect([list.scrollTop, list.heightPx]).toEqual([1_600, 2_034]);
+  list.onScroll(1_000);
+  list.resize(100, 20, 434);
+  expect(list.heightPx).toBe(2_000);
+});

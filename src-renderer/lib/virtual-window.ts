@@ -20,6 +20,16 @@ export interface RowRange {
   to: number;
 }
 
+/** How the message bar below the list affects it. */
+export interface BarEffect {
+  /** The bar has just opened or closed, which must move no row. */
+  hasToggled: boolean;
+  /** The space to leave after the last row, so that the bar can open without hiding that row. */
+  reservedPx: number;
+}
+
+const NO_BAR: BarEffect = { hasToggled: false, reservedPx: 0 };
+
 export class VirtualWindow {
   readonly #maxHeightPx: number;
   readonly #overscanRows: number;
@@ -29,6 +39,8 @@ export class VirtualWindow {
   #scrollTop = 0;
   /** The virtual scroll position minus the real position. */
   #shift = 0;
+  /** The empty space after the last row. */
+  #endPx = 0;
   /** The rows that have a heading, in ascending order. */
   #headed: readonly number[] = [];
 
@@ -37,19 +49,20 @@ export class VirtualWindow {
     this.#overscanRows = overscanRows;
   }
 
-  /**
-   * If the viewport shrinks, for example when a detail opens below it, the end and the row `selected` stay in view. With
-   * `keepsRows`, the rows stay in place instead.
-   */
-  resize(count: number, rowPx: number, viewportPx: number, selected = -1, keepsRows = false): void {
+  /** If the viewport shrinks, for example when a detail opens below it, the end and the row `selected` stay in view. */
+  resize(count: number, rowPx: number, viewportPx: number, selected = -1, bar = NO_BAR): void {
     const virtual = this.virtualTop;
-    const shrinks = !keepsRows && count === this.#count && viewportPx < this.#viewportPx;
+    const shrinks = !bar.hasToggled && count === this.#count && viewportPx < this.#viewportPx;
     const staysAtEnd = shrinks && this.#maxVirtualTop > 0 && this.isAtEnd;
     const keepsSelected =
       shrinks && viewportPx >= rowPx && selected >= 0 && this.isVisible(selected);
+    const freedPx = bar.hasToggled ? viewportPx - this.#viewportPx : 0;
     this.#count = count;
     this.#rowPx = rowPx;
     this.#viewportPx = viewportPx;
+    // Space that the bar has freed stays empty while it is in view, because filling it would move the rows.
+    const emptyPx = Math.min(this.#endPx + freedPx, virtual + viewportPx - this.#rowsPx);
+    this.#endPx = Math.max(bar.reservedPx, emptyPx);
     this.#place(staysAtEnd ? this.#maxVirtualTop : Math.min(virtual, this.#maxVirtualTop));
     if (keepsSelected) this.reveal(selected);
   }
@@ -145,9 +158,9 @@ export class VirtualWindow {
 
   /** Scrolls a row fully into view by the shortest distance. Returns the real position to set. */
   reveal(index: number): number {
-    const bottom = this.#topOf(index) + this.#rowPx;
+    const bottom = this.#topOf(index) + this.#rowPx + (index === this.#count - 1 ? this.#endPx : 0);
     // The current heading sticks to the top, where it would cover the row.
-    const top = bottom - this.#rowPx * (this.#headed.length > 0 ? 2 : 1);
+    const top = this.#topOf(index) - (this.#headed.length > 0 ? this.#rowPx : 0);
     if (top < this.virtualTop) this.#place(top);
     else if (bottom > this.virtualTop + this.#viewportPx) this.#place(bottom - this.#viewportPx);
     return this.#scrollTop;
@@ -165,8 +178,12 @@ export class VirtualWindow {
     return this.virtualTop >= this.#maxVirtualTop - 1;
   }
 
-  get #virtualHeight(): number {
+  get #rowsPx(): number {
     return (this.#count + this.#headed.length) * this.#rowPx;
+  }
+
+  get #virtualHeight(): number {
+    return this.#rowsPx + this.#endPx;
   }
 
   get #maxVirtualTop(): number {

@@ -6,6 +6,12 @@ import { keyAction } from './keys/editing.ts';
 
 const KEY = '/config/production/eu-west-1/notification-dispatcher/retry-policy.json';
 
+async function topOf(part: Locator): Promise<number> {
+  // A list reacts to its new height in the frame after the layout.
+  for (let i = 0; i < 3; i++) await part.page().evaluate('new Promise(requestAnimationFrame)');
+  return (await part.boundingBox())?.y ?? Number.NaN;
+}
+
 test('a toast covers nothing, and a failure names its key and cluster', async ({
   page,
   target: { client },
@@ -54,11 +60,6 @@ test('a toast moves no row, at the end of a list or above a detail', async ({
   target: { client },
 }) => {
   const id = (testid: string) => page.getByTestId(testid);
-  const topOf = async (part: Locator) => {
-    // A list reacts to its new height in the frame after the layout.
-    for (let i = 0; i < 3; i++) await page.evaluate('new Promise(requestAnimationFrame)');
-    return (await part.boundingBox())?.y ?? Number.NaN;
-  };
   await putMany(client, 100, (i) => [`${KEY}.${100 + i}`, 'first']);
   await keepToasts(page);
   await goTo(page, 'keys');
@@ -78,4 +79,27 @@ test('a toast moves no row, at the end of a list or above a detail', async ({
   const detailTop = await topOf(id('history-detail'));
   await id('toast').getByRole('button', { name: 'Close' }).click();
   expect(await topOf(id('history-detail'))).toBeCloseTo(detailTop, 0);
+});
+
+test('a toast neither moves nor hides the newest row of a full live list', async ({
+  page,
+  target: { client },
+}) => {
+  const id = (testid: string) => page.getByTestId(testid);
+  await keepToasts(page);
+  await goTo(page, 'watch');
+  await page.getByRole('button', { name: 'Watch all keys' }).click();
+  await expect(id('watch-status')).toHaveText('Live');
+  await putMany(client, 60, (i) => [`/jobs/${i}`, 'queued']);
+  await client.put('/jobs/newest', 'queued');
+  const newest = id('watch-event').filter({ hasText: 'newest' });
+  const top = await topOf(newest);
+  await id('cluster-menu').click();
+  await id('menu-copy-endpoints').click();
+  await expect(id('toast')).toBeVisible();
+  expect(await topOf(newest)).toBe(top);
+  await expect(newest).toBeInViewport({ ratio: 0.9 });
+  await id('toast').getByRole('button', { name: 'Close' }).click();
+  expect(await topOf(newest)).toBe(top);
+  await expect(id('watch-status')).toHaveText('Live');
 });

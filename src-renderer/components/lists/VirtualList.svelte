@@ -5,6 +5,7 @@ import { isDeleteKey, isPressed } from '#lib/keyboard.ts';
 import { type RowIdentity, RowSlots } from '#lib/row-slots.ts';
 import { type FolderGroup, groupAt } from '#lib/text/key-folders.ts';
 import {
+  type BarEffect,
   MAX_HEIGHT_PX,
   OVERSCAN_ROWS,
   STREAM_OVERSCAN_ROWS,
@@ -106,6 +107,8 @@ let {
 
 /** Rows scale with the browser's font size. It is read once, because no event reports a change. */
 const TEXT_SCALE = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 16;
+/** The value of `--h-toast`. */
+const TOAST_PX = 34 * TEXT_SCALE;
 
 const app = useApp();
 const id = $props.id();
@@ -139,20 +142,23 @@ const headed = $derived(groups.map(({ from }) => from));
 /** The list's last height, and whether the message bar was open then. */
 let sized = { viewportPx: 0, hasToast: false };
 
-/** Returns whether the message bar has just taken the end of the list, which must move no row. */
-function isShrunkByToast(): boolean {
-  if (viewportPx === sized.viewportPx) return false;
+/** A live list ends above the place of the message bar, so that a message neither moves nor hides its newest row. */
+function readBarEffect(): BarEffect {
   const before = sized;
-  sized = { viewportPx, hasToast: untrack(() => app.toasts.current !== null) };
-  // The bar is lower than two rows.
-  return sized.hasToast && !before.hasToast && before.viewportPx - viewportPx < 2 * height;
+  if (viewportPx !== before.viewportPx)
+    sized = { viewportPx, hasToast: untrack(() => app.toasts.current !== null) };
+  const isBarSized = Math.abs(before.viewportPx - viewportPx) < 2 * TOAST_PX;
+  return {
+    hasToggled: sized.hasToast !== before.hasToast && isBarSized,
+    reservedPx: untrack(() => follow) && !sized.hasToast ? TOAST_PX : 0,
+  };
 }
 
 /** Passes the rows and headings to the model. New headings must not push the cursor out of view. */
 function updateModel(): void {
   const cursor = untrack(() => active);
   const opened = untrack(() => selected);
-  model.resize(count, height, viewportPx, opened, isShrunkByToast());
+  model.resize(count, height, viewportPx, opened, readBarEffect());
   const wasVisible = cursor >= 0 && model.isVisible(cursor);
   model.setHeadings(headed);
   if (wasVisible && !model.isVisible(cursor)) model.reveal(cursor);
@@ -186,6 +192,11 @@ const keyedRows = $derived.by(() => {
   return layout.rows.map((place, at) => ({ ...place, key: keys[at] }));
 });
 
+// The browser scrolls back if the viewport grows beyond the end.
+$effect(() => {
+  if (scroller && viewportPx > 0) scrolledTo = scroller.scrollTop;
+});
+
 // Svelte does not track the scroll position, so it must be set after the rows or the size change.
 $effect(() => {
   void layout;
@@ -211,7 +222,8 @@ function scrollTo(top: number): void {
 function onscroll(): void {
   if (!scroller) return;
   scrolledTo = scroller.scrollTop;
-  if (Math.abs(scrolledTo - model.scrollTop) < 1) return;
+  const isResizing = scroller.clientHeight !== clientPx;
+  if (isResizing || Math.abs(scrolledTo - model.scrollTop) < 1) return;
   restoredPx = null;
   model.onScroll(scroller.scrollTop);
   version++;

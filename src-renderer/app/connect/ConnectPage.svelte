@@ -79,7 +79,6 @@ const warnings = $derived.by((): string[] => {
     ...(found?.unreadable?.includes('skipVerify') ? [w('pasteUnclearSkip')] : []),
     ...(found?.isAmbiguous ? [w('pasteAmbiguous')] : []),
     ...(found?.isDamaged ? [w('pasteDamaged')] : []),
-    ...(found?.isTooLarge ? [w('pasteTooLarge')] : []),
   ];
 });
 
@@ -179,8 +178,6 @@ async function save(force = false): Promise<void> {
           rows={3}
           oninput={(text) => {
             found = form.paste(text);
-            // Laying out such a text would freeze the window too.
-            if (found.isTooLarge) pasted = '';
           }}
           onenter={() => void save()}
           testid="connect-paste"

@@ -137,7 +137,6 @@ export class ConnectForm {
   /** Fills the fields from pasted text, and returns the settings that it contained. */
   paste(text: string): Pasted {
     const found = readPasted(text);
-    if (found.isTooLarge) return found;
     applyPaste(this.fields, this.#pasted, found);
     this.#pasted = found;
     return found;

@@ -20,7 +20,6 @@ const en = {
   pasteAmbiguous:
     'The text describes several connections. Check that the one below is the right one.',
   pasteDamaged: 'The YAML or JSON is incomplete or has a syntax error. Check the fields below.',
-  pasteTooLarge: 'The text is larger than 1 MiB. Paste only the part with the connection settings.',
   found: 'Found: {what}.',
   foundAddresses: { one: '{n} address', other: '{n} addresses' },
   foundDomain: 'a discovery domain',
@@ -215,7 +214,6 @@ const zh: Translation<typeof en> = {
   pasteUnclearSkip: '跳过 TLS 验证的设置不是明确的 true 或 false，因此仍会验证证书。',
   pasteAmbiguous: '文本中有多个连接。请确认下方的连接是你需要的。',
   pasteDamaged: 'YAML 或 JSON 不完整或有语法错误。请检查下方各项。',
-  pasteTooLarge: '文本超过 1 MiB。请只粘贴包含连接设置的部分。',
   found: '已识别：{what}。',
   foundAddresses: { one: '{n} 个地址', other: '{n} 个地址' },
   foundDomain: '服务发现域名',

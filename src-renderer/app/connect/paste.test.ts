@@ -4,11 +4,6 @@ import { readPasted } from './paste.ts';
 const three = ['https://10.20.4.11:2379', 'https://10.20.4.12:2379', 'https://10.20.4.13:2379'];
 
 describe('readPasted', () => {
-  it('rejects a text above 1 MiB without reading it', () => {
-    const log = 'dialling http://10.0.0.1:2379\n'.repeat(40_000);
-    expect(readPasted(log)).toEqual({ addresses: [], isTooLarge: true });
-  });
-
   it.each([
     ['etcd-1', ['etcd-1']],
     ['a:2379, HTTP://b:2379/\nc', ['a:2379', 'HTTP://b:2379/', 'c']],

@@ -17,9 +17,6 @@ import { parseFragment, yamlStart } from './paste/yaml-fragment.ts';
 
 export type { Pasted };
 
-/** Reading takes about a second for each million characters, during which the window is frozen. */
-const MAX_PASTED_CHARS = 2 ** 20;
-
 const PEM = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]*?-----END \1-----/g;
 /** The placeholder for a certificate or key while the text around it is parsed. */
 const BLOCK = /PEMBLOCK(\d+)_/g;
@@ -53,7 +50,6 @@ interface Reading {
 }
 
 export function readPasted(pasted: string): Pasted {
-  if (pasted.length > MAX_PASTED_CHARS) return { addresses: [], isTooLarge: true };
   const store = readStoreAddress(pasted);
   if (store !== null) return { addresses: [store.url] };
   const blocks: string[] = [];

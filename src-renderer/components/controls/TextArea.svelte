@@ -1,5 +1,6 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
+import { useT } from '#lib/context.ts';
 
 interface Props {
   value: string;
@@ -34,7 +35,17 @@ let {
   children,
 }: Props = $props();
 
+/** Laying out and parsing a longer text freezes the window for many seconds. */
+const MAX_INSERTED_CHARS = 2 ** 20;
+
 const id = $props.id();
+const t = useT();
+let isRejected = $state(false);
+
+function onbeforeinput(event: InputEvent): void {
+  isRejected = (event.data?.length ?? 0) > MAX_INSERTED_CHARS;
+  if (isRejected) event.preventDefault();
+}
 
 function onkeydown(event: KeyboardEvent): void {
   if (event.key !== 'Enter' || event.shiftKey || onenter === undefined) return;
@@ -58,10 +69,12 @@ function onkeydown(event: KeyboardEvent): void {
       aria-describedby={hint ? `${id}-hint` : undefined}
       data-testid={testid}
       oninput={() => oninput?.(value)}
+      {onbeforeinput}
       {onkeydown}
     ></textarea>
     {@render children?.()}
   </div>
+  {#if isRejected}<p class="xs t-danger" role="alert">{t('common.pasteTooLarge')}</p>{/if}
   {#if hint}<p class="xs faint" id="{id}-hint">{hint}</p>{/if}
 </div>
 

@@ -11,6 +11,7 @@ export const en = {
   'common.copy': 'Copy',
   'common.copied': 'Copied',
   'common.equalLines': { one: '{n} unchanged line', other: '{n} unchanged lines' },
+  'common.pasteTooLarge': 'The text is larger than 1 MiB. Paste only the part with the settings.',
   'common.moreRows': { one: '{n} more line', other: '{n} more lines' },
   'common.sameAsCode': 'Equivalent command',
   'common.resizeDetail': 'Resize the details',

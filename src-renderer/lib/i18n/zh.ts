@@ -11,6 +11,7 @@ export const zh: Translation<typeof en> = {
   'common.copy': '复制',
   'common.copied': '已复制',
   'common.equalLines': '{n} 行相同',
+  'common.pasteTooLarge': '文本超过 1 MiB。请只粘贴包含设置的部分。',
   'common.moreRows': '还有 {n} 行',
   'common.sameAsCode': '等效命令',
   'common.resizeDetail': '调整详情的大小',

@@ -18,8 +18,6 @@ export interface Pasted extends Omit<Settings, 'addresses' | 'skipVerify'> {
   isAmbiguous?: true;
   /** The text is YAML or JSON with a syntax error, so settings may be missing. */
   isDamaged?: true;
-  /** The text was not read. */
-  isTooLarge?: true;
 }
 
 const KINDS = ['client', 'curl', 'server'] as const;

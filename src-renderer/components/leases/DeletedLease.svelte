@@ -68,7 +68,7 @@ function showLease(id: string): void {
       {w(n === 1 ? 'short' : 'shortShared')}
       <span class="id mono"><span class="head">{shownId.slice(0, -TAIL_CHARS)}</span>{shownId.slice(-TAIL_CHARS)}</span>
       {#if outcome != null && outcome !== 'exists'}
-        <span class:t-warn={outcome === 'expired'}>{w(outcome === 'outlived' && n > 1 ? 'short_outlivedAll' : `short_${outcome}`)}</span>
+        <span class="outcome" class:t-warn={outcome === 'expired'}>{w(outcome === 'outlived' && n > 1 ? 'short_outlivedAll' : `short_${outcome}`)}</span>
       {/if}
     </span>
   {/if}
@@ -85,6 +85,10 @@ function showLease(id: string): void {
   .short {
     flex: none;
     white-space: nowrap;
+  }
+  .outcome::before {
+    content: "· " / "";
+    color: var(--fg-3);
   }
   @container pane (max-width: 1200px) {
     .head {

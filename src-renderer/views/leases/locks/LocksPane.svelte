@@ -72,10 +72,8 @@ const method = $derived(joinSentences(w('method'), ...(gap ? [gap] : [])));
       {:else}
         <LockList bind:this={rows} {model} />
       {/if}
-      <div class="method">
-        <PossibleLocks {model} />
-        <p class="xs faint">{method}</p>
-      </div>
+      <PossibleLocks {model} />
+      <p class="method xs faint">{method}</p>
     </div>
     {#if model.chosen !== null}
       {@const lock = model.chosen}

@@ -46,6 +46,13 @@ let isOpen = $derived(isFound);
 {/if}
 
 <style>
+  details {
+    padding: var(--s-1) var(--gutter);
+    border-block: 1px solid var(--line-1);
+  }
+  p {
+    margin-bottom: var(--s-1);
+  }
   summary {
     padding: var(--s-1) 0;
     cursor: pointer;

@@ -48,13 +48,19 @@ it('accepts a folder whose backups were moved away', async () => {
   expect(await (await read()).findLostFolder()).toBeNull();
 });
 
-it.runIf(process.platform === 'linux')('notices an unmounted disk', async () => {
-  const { dir, read, file } = await recorded();
-  await writeFile(file, (await readFile(file, 'utf8')).replace('Point":false', 'Point":true'));
-  await rm(dir, { recursive: true });
-  await symlink('/proc', dir);
-  expect(await (await read()).findLostFolder()).toBeNull();
-  await rm(dir);
-  await mkdir(dir);
-  expect(await (await read()).findLostFolder()).toBe('unmounted');
-});
+it.runIf(process.platform === 'linux')(
+  'notices an unmounted disk, also if the folder exists below its mount point',
+  async () => {
+    const { dataDir, dir, read, file } = await recorded();
+    await rm(dir, { recursive: true });
+    await symlink('/proc/sys', dir);
+    await (await read()).add(join(dir, 'kernel'), {});
+    await rm(dir);
+    await mkdir(dir);
+    expect(await (await read()).findLostFolder()).toBeNull();
+    const entries = await readFile(file, 'utf8');
+    expect(entries).toMatch(/"mountPoint":"\/proc(\/sys)?"/);
+    await writeFile(file, entries.replace(/\/proc(\/sys)?/, dataDir));
+    expect(await (await read()).findLostFolder()).toBe('unmounted');
+  },
+);

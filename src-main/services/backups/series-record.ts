@@ -13,8 +13,8 @@ interface Facts {
   origin?: SnapshotOrigin | undefined;
   /** The number of keys without a lease. */
   permanentKeys?: number | undefined;
-  /** The backup's folder was the root of a file system. */
-  isOnMountPoint?: boolean | undefined;
+  /** Where the file system of the backup was mounted, unless it was the root file system. */
+  mountPoint?: string | undefined;
 }
 
 /** Until 0.12.0, an entry was only the origin. */
@@ -23,7 +23,7 @@ const factsSchema = z.union([
   z.object({
     origin: originSchema.optional(),
     permanentKeys: z.number().optional(),
-    isOnMountPoint: z.boolean().optional(),
+    mountPoint: z.string().optional(),
   }),
 ]);
 
@@ -53,12 +53,15 @@ export class SeriesRecord {
   async findLostFolder(): Promise<'missing' | 'unmounted' | null> {
     const [name, facts] = [...this.#facts].at(-1) ?? [];
     if (name === undefined || existsSync(join(this.#dir, name))) return null;
-    if (!existsSync(this.#dir)) return 'missing';
-    return facts?.isOnMountPoint && !(await isMountPoint(this.#dir)) ? 'unmounted' : null;
+    // The folder may also exist below the mount point, as after a script's `mkdir -p`.
+    if (facts?.mountPoint !== undefined && !(await isMountPoint(facts.mountPoint)))
+      return 'unmounted';
+    return existsSync(this.#dir) ? null : 'missing';
   }
 
   async add(backup: string, facts: Pick<Facts, 'origin' | 'permanentKeys'>): Promise<void> {
-    this.#facts.set(basename(backup), { ...facts, isOnMountPoint: await isMountPoint(this.#dir) });
+    const mountPoint = await findMountPoint(await realpath(this.#dir));
+    this.#facts.set(basename(backup), { ...facts, mountPoint });
     await this.#save();
   }
 
@@ -90,8 +93,15 @@ export class SeriesRecord {
   }
 }
 
-async function isMountPoint(dir: string): Promise<boolean> {
-  const path = await realpath(dir);
-  const [folder, parent] = await Promise.all([stat(path), stat(dirname(path))]);
-  return folder.dev !== parent.dev;
+async function findMountPoint(path: string): Promise<string | undefined> {
+  if (dirname(path) === path) return undefined;
+  return (await isMountPoint(path)) ? path : findMountPoint(dirname(path));
+}
+
+/** Returns false for a path that does not exist. */
+function isMountPoint(path: string): Promise<boolean> {
+  return Promise.all([stat(path), stat(dirname(path))]).then(
+    ([folder, parent]) => folder.dev !== parent.dev,
+    () => false,
+  );
 }

@@ -9,7 +9,8 @@ const MAX_TIMEOUT_SECONDS = 86_400;
 
 const BACKUP_HELP = `
 Every page is verified before the backup gets its name. Older backups are deleted only if the
-cluster has a quorum and the new backup continues their history.
+cluster has a quorum, and the new backup continues their history and has at least half their keys.
+A run fails if the folder of the last backup is missing or unmounted.
 The app does not have to be running.
 
 --node saves what a member holds, also without a quorum or during an alarm. Such a file is kept
@@ -37,7 +38,10 @@ export function addBackup(program: Command, output: Output, report: (code: numbe
       integer(1, 8_760),
     )
     .option('--check-history', 'warn of a wipe or a restore even without --keep')
-    .option('--accept-new-history', 'after a deliberate restore or wipe, let older backups expire')
+    .option(
+      '--accept-new-history',
+      'after a deliberate restore, wipe or deletion, let older backups expire',
+    )
     .addOption(node);
   addSelection(command)
     .option(

@@ -39,7 +39,7 @@ export const editsMessage = defineMessages('edits', {
     zh: '{key} 的租约已结束，恢复后的键将永不过期',
   },
   revertWithLeased: {
-    en: 'Revert the change in History, where you can leave out or include such keys.',
-    zh: '请在“历史”中还原该更改，在那里可以选择跳过或包含此类键。',
+    en: 'To include such keys, revert the change in History, or with raftdeck keys revert --include-leased.',
+    zh: '要包含此类键，请在“历史”中还原该更改，或使用 raftdeck keys revert --include-leased。',
   },
 });

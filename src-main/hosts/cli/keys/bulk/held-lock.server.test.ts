@@ -266,6 +266,17 @@ describe.runIf(hasEtcd)('a held lock', () => {
     },
   );
 
+  it('is restored by the command that is suggested after an undo has skipped it', async () => {
+    const scene = await holdLock();
+    const idOf = async (line: string) =>
+      JSON.parse((await keys(`${line} --json --cluster own`)).stdout).id;
+    const deletion = await idOf(`delete --prefix ${scene.folder}`);
+    await clusters.own.etcd.leaseRevoke(scene.lease);
+    const { stderr } = await keys(`operations ${await idOf(`undo ${deletion}`)} --cluster own`);
+    const [suggested = ''] = /restore \S+ --include-leased --cluster own/.exec(stderr) ?? [];
+    expect([(await keys(suggested)).code, await leasesOf(scene)]).toEqual([0, [0n]]);
+  });
+
   it('stays deleted if a revert overwrites its expiry', async () => {
     const scene = await holdLock();
     await put(scene.lock, 'second', scene.lease);

@@ -10,7 +10,7 @@ import { table } from '../../output/table.ts';
 import { cutItems } from '../../output/terminal.ts';
 import { suggest } from '../../suggested-command.ts';
 import { type ClusterFlags, type Target, withCluster } from '../../target/cluster.ts';
-import { type EscapeOptions, formatBytes } from '../escaping.ts';
+import { type EscapeOptions, formatBytes, keyArgument } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
 import { forbiddenJson, reportDenial } from './denied-plan.ts';
 import {
@@ -69,12 +69,14 @@ function nothingDone({ byAddress }: Target, hasOtherList: boolean): string {
 }
 
 async function listSkipped(
-  { client, clusterId }: Target,
+  { client, clusterId, again }: Target,
   id: string,
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
+  let unrestored: SkippedKey | undefined;
   await client.follow('keys.skipped', { clusterId, id }, async (keys) => {
+    unrestored ??= keys.find((one) => one.why === 'leaseEnded' && one.expectModRevision === 0);
     const lines = keys.map(({ key, why, modRevision }) =>
       flags.json === true
         ? jsonLine({ ...asText('key', key), why })
@@ -82,6 +84,11 @@ async function listSkipped(
     );
     return !(await output.write(lines.join('')));
   });
+  if (unrestored !== undefined) {
+    const words = keyArgument(formatBytes(unrestored.key, { escapes: true }));
+    const command = suggest(['keys', 'restore', ...words, '--include-leased'], again);
+    output.err(`To restore a key without its lease, so that it never expires, run: ${command}\n`);
+  }
   return EXIT_OK;
 }
 

@@ -45,6 +45,12 @@ test.each([{}, WINDOWS_APP, { stderr: { isTTY: true } }])(
   },
 );
 
+test('ends the line of the question after Ctrl-D', async () => {
+  const { consent, printed } = consentIn(terminal(''));
+  await expect(consent).rejects.toMatchObject({ code: 'Cancelled' });
+  expect(printed.join('')).toMatch(/\(yes\/no\) \n$/);
+});
+
 test('continues only if the reply is yes', async () => {
   await consentIn(terminal('yes\n')).consent;
   for (const reply of ['no\n', '\n', '']) {

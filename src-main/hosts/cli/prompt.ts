@@ -56,11 +56,12 @@ export async function prompt(
   const lines = createInterface({ input, output: discard, terminal: isSecret });
   output.err(question);
   try {
-    for await (const line of lines) return line;
-    return null;
+    const { value: reply = null } = await lines[Symbol.asyncIterator]().next();
+    // The terminal has not echoed the end of the line in these cases.
+    if (isSecret || reply === null) output.err('\n');
+    return reply;
   } finally {
     lines.close();
-    if (isSecret) output.err('\n');
   }
 }
 

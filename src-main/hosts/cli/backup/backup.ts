@@ -21,6 +21,7 @@ import { countKeys } from '../keys/bulk/operation.ts';
 import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { defaultCluster } from '../target/default-cluster.ts';
 import { downloadBackup, type NewBackup } from './backup-download.ts';
 import {
   recentBackup,
@@ -67,7 +68,7 @@ interface Series {
 }
 
 export async function runBackup(flags: BackupFlags, output: Output): Promise<number> {
-  if (flags.every !== undefined && flags.cluster === undefined) {
+  if (flags.every !== undefined && (flags.cluster ?? defaultCluster(flags)) === undefined) {
     const hint = 'save the connection with raftdeck connections add, and pass --cluster';
     throw new UsageError('--every needs a saved cluster', hint);
   }
@@ -201,7 +202,7 @@ async function backUp(
 async function requireSameFolder(record: SeriesRecord, dir: string): Promise<void> {
   const loss = await record.findLostFolder();
   if (loss === null) return;
-  const state = loss === 'missing' ? 'no longer exists' : 'is no longer a mounted disk';
+  const state = loss === 'missing' ? 'no longer exists' : 'is on a disk that is no longer mounted';
   const message = `${dir}, which held the last backup, ${state}`;
   const otherwise = loss === 'missing' ? 'create the folder' : 'add --accept-new-history once';
   const hint = `mount its disk, or ${otherwise} to start again without the old backups`;

@@ -8,6 +8,7 @@ import { findCluster, sharedNameWarning } from '../clusters/find-cluster.ts';
 import { withSharedFolder } from '../data-folder.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import type { CredentialFlags } from '../target/credentials.ts';
+import { defaultCluster } from '../target/default-cluster.ts';
 import { type Explained, explainFailedConnection } from '../target/failed-connection.ts';
 import type { Route } from '../target/route.ts';
 import { waitForServer } from '../target/server-start.ts';
@@ -27,7 +28,8 @@ export async function showClusterStatus(
   options: StatusOptions,
   output: Output,
 ): Promise<number> {
-  if ((cluster === undefined) === (options.endpoints === undefined)) {
+  const name = cluster ?? defaultCluster(options);
+  if ((name === undefined) === (options.endpoints === undefined)) {
     const hint = 'for example: raftdeck clusters status dev';
     throw new UsageError('give either the name of a cluster or --endpoints', hint);
   }

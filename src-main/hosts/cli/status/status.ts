@@ -15,6 +15,7 @@ import { type Explained, explainFailedConnection } from '../target/failed-connec
 import { type Route, routeArguments } from '../target/route.ts';
 import { SeveralClustersError } from '../target/saved-clusters.ts';
 import {
+  errorLines,
   failsHealthCheck,
   hasProblem,
   hasProvenQuorum,
@@ -53,8 +54,11 @@ export async function showStatus(
   }
   const named = cluster === undefined ? flags : { ...flags, cluster };
   return showOne(named, output).catch((error: unknown) => {
-    // A login or --all-members is meant for one cluster.
-    const isBare = (flags.user ?? flags.cert ?? flags.allMembers) === undefined;
+    // These flags are meant for one cluster.
+    const { user, cert, cacert, insecureSkipTlsVerify, allMembers, dialTimeout } = flags;
+    const isBare = ![user, cert, cacert, insecureSkipTlsVerify, allMembers, dialTimeout].some(
+      Boolean,
+    );
     if (error instanceof SeveralClustersError && isBare) return showAll(flags, output);
     throw error;
   });
@@ -62,15 +66,22 @@ export async function showStatus(
 
 /** Prints one line for each saved cluster, which is examined with its saved login. */
 async function showAll(flags: StatusFlags, output: Output): Promise<number> {
+  const examineIn = examinerFor(flags);
   const overviews = await withSharedFolder(flags, async (client) => {
     const saved = (await client.call('clusters.list', {})).filter(({ kind }) => kind !== 'test');
-    return Promise.all(saved.map((cluster) => examined(client, cluster)));
+    return Promise.all(saved.map(async ({ id }) => (await examineIn(client, id)).overview));
   });
   for (const overview of overviews) {
     const route = { cluster: overview.cluster.id, dataDir: flags.dataDir, credentials: [] };
-    output.out(flags.json ? jsonOf(overview, route) : `${healthOf(overview).sentence}\n`);
+    output.out(flags.json ? jsonOf(overview, route) : lineOf(overview));
   }
   return overviews.some(failsHealthCheck) ? EXIT_FAILURE : EXIT_OK;
+}
+
+/** Returns the sentence on health, and the first error if no member responds. */
+function lineOf(overview: ClusterOverview): string {
+  const cause = overview.cluster.upCount === 0 ? errorLines(overview).slice(0, 1) : [];
+  return `${[healthOf(overview).sentence, ...cause].join(' ')}\n`;
 }
 
 function jsonOf(overview: ClusterOverview, route: Route): string {
@@ -106,10 +117,13 @@ export async function listMembers(flags: StatusFlags, output: Output): Promise<n
   throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
 }
 
-async function examine(flags: StatusFlags, output: Output): Promise<Examined> {
+/** Returns a function that examines a cluster. Its deadline starts now, so that it includes the time to connect. */
+function examinerFor(
+  flags: StatusFlags,
+): (client: ContractClient, clusterId: string) => Promise<Explained> {
   const timeoutMs = flags.dialTimeout ?? DIAL_TIMEOUT_MS;
   const deadlineMs = performance.now() + timeoutMs - START_AND_EXIT_MS;
-  const examineIn = async (client: ContractClient, clusterId: string) => {
+  return async (client, clusterId) => {
     const cluster = findCluster(await client.call('clusters.list', {}), clusterId);
     const leftMs = () => Math.max(MIN_EXAMINATION_MS, Math.round(deadlineMs - performance.now()));
     if (flags.allMembers && flags.dialTimeout !== undefined) {
@@ -128,6 +142,10 @@ async function examine(flags: StatusFlags, output: Output): Promise<Examined> {
     if (lacksOnlyChecks(overview)) overview = await examined(client, cluster);
     return explainFailedConnection(client, overview);
   };
+}
+
+async function examine(flags: StatusFlags, output: Output): Promise<Examined> {
+  const examineIn = examinerFor(flags);
   let savedId: string | undefined;
   const onSaved = ({ id }: ClusterSummary): void => {
     savedId = id;

@@ -31,7 +31,7 @@ import {
 import { type Route, routeArguments } from './route.ts';
 import { separateAccess } from './saved-access.ts';
 import { isAnySaved } from './saved-addresses.ts';
-import { clusterAt, onlyCluster, requireMatch } from './saved-clusters.ts';
+import { clusterAt, onlyCluster, requireDefault, requireMatch } from './saved-clusters.ts';
 import { waitForServer } from './server-start.ts';
 import { type SnapshotFlags, withSnapshot } from './snapshot.ts';
 import { type StoreFlags, storeAccess, storeCredentials } from './store.ts';
@@ -172,6 +172,7 @@ async function named<T>(client: ContractClient, { flags, output }: Command<T>) {
   const clusters = await client.call('clusters.list', {});
   const wanted = flags.cluster ?? defaultCluster(flags);
   if (wanted === undefined) return onlyCluster(clusters, process.env, flags.dataDir);
+  if (flags.cluster === undefined) requireDefault(clusters, wanted);
   const found = findCluster(clusters, wanted);
   if (flags.isLocalOnly === true) requireLocal(found, client);
   const warning = sharedNameWarning(clusters, wanted, client);

@@ -107,8 +107,28 @@ describe.runIf(hasEtcd)('cluster selection', () => {
     expect(await put([], { ...env, ETCDCTL_ENDPOINTS: far.address })).toBe('far');
     expect(await put(['--cluster', 'near'], env)).toBe('near');
     expect(await put(['--endpoints', near.address], env)).toBe('near');
-    expect(await put([], { RAFTDECK_CLUSTER: 'gone' })).toMatch(/^[12] .*gone/);
+    expect(await put([], { RAFTDECK_CLUSTER: 'gone' })).toMatch(/^2 .*RAFTDECK_CLUSTER names gone/);
     expect(await put([], { RAFTDECK_CLUSTER: '' })).toMatch(/^2 .*there are 2 clusters/);
+  });
+
+  it('uses RAFTDECK_CLUSTER in clusters status and in a scheduled backup', async () => {
+    await save('near', [near.address]);
+    await save('far', [far.address]);
+    const env = { RAFTDECK_CLUSTER: 'far' };
+    expect((await raftdeck(dir, ['clusters', 'status'], env)).stdout).toMatch(/^far is healthy/);
+    const backup = ['backup', '--to', join(dir, 'to'), '--every', '1'];
+    expect((await raftdeck(dir, backup, env)).stdout).toContain('raftdeck-far-');
+    expect(await raftdeck(dir, backup, env)).toMatchObject({ code: 0, stdout: '' });
+  });
+
+  it('names the flags for the second cluster if that needs a login', async () => {
+    const locked = await startMember('etcd');
+    onTestFinished(() => locked.dispose());
+    for (const line of ['user add root:pw', 'user grant-role root root', 'auth enable'])
+      etcdctl('--endpoints', locked.address, ...line.split(' '));
+    const sides = ['--endpoints', near.address, '--to-endpoints', locked.address];
+    const { stderr } = await raftdeck(dir, ['keys', 'diff', '--prefix', '/', ...sides]);
+    expect(stderr).toContain('for the second cluster, use --to-user');
   });
 
   it('prints the status of each cluster if none is selected', async () => {
@@ -122,8 +142,11 @@ describe.runIf(hasEtcd)('cluster selection', () => {
     await app.client.call('clusters.createLocal', { name: 'idle', nodes: 1, start: false });
     expect(await raftdeck(dir, ['status'])).toMatchObject({
       code: 1,
-      stdout: expect.stringMatching(/^idle is stopped/m),
+      stdout: expect.stringMatching(/^idle is stopped\.$/m),
     });
+    await save('wrong', [`https://${far.address}`]);
+    expect((await raftdeck(dir, ['status'])).stdout).toMatch(/^wrong cannot .* does not use TLS/m);
+    expect(await raftdeck(dir, ['status', '--dial-timeout', '9s'])).toMatchObject({ code: 2 });
   });
 
   it('rejects addresses that match several saved clusters', async () => {

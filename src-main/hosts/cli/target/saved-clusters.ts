@@ -79,6 +79,13 @@ export async function clusterAt(
   );
 }
 
+/** Throws UsageError unless a cluster has the id or name in the variable, which the user may have set long ago. */
+export function requireDefault(clusters: readonly ClusterSummary[], wanted: string): void {
+  if (clusters.some(({ id, name }) => id === wanted || name === wanted)) return;
+  const message = `${CLUSTER_VARIABLE} names ${shownName(wanted)}, but there is no such cluster`;
+  throw new UsageError(message, 'unset it, or set it to a name from raftdeck clusters list --all');
+}
+
 /** Throws UsageError unless the addresses in etcdctl's variables are those of the default cluster. */
 export function requireMatch(cluster: ClusterSummary, match: AddressMatch | null): void {
   if (match?.isExact && match.cluster.id === cluster.id) return;

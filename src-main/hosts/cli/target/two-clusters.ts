@@ -1,10 +1,14 @@
 /** Connects a command to a second cluster, which the --to-… flags name, and reads keys from either. */
 import { PassThrough } from 'node:stream';
+import { CodedError } from '#base/errors.ts';
 import type { CompareRows } from '#contract/compare/compare.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { type Output, UsageError } from '../output/output.ts';
 import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { consulVariables } from './consul-variables.ts';
+
+/** Matches the credentials in a hint, which apply only to the first cluster. */
+const FIRST_CREDENTIALS = /--(user|cacert|cert)\b|ETCDCTL_USER/;
 
 export interface SecondClusterFlags extends ClusterFlags {
   toCluster?: string;
@@ -54,7 +58,7 @@ export function withBothClusters<T>(
       }
       return work(source, target);
     });
-  });
+  }).catch(addSecondFlags);
 }
 
 /** Runs `work` on the cluster that a file is compared with, which either set of flags may name. */
@@ -67,7 +71,15 @@ export function withOnlyCluster<T>(
   const second = secondFlags(flags);
   const env = { ...second.env, ...consulVariables(process.env) };
   const timeout = defined({ commandTimeout: flags.commandTimeout });
-  return withCluster({ ...second, ...timeout, env }, output, work);
+  return withCluster({ ...second, ...timeout, env }, output, work).catch(addSecondFlags);
+}
+
+/** Throws the error again. If its hint is about credentials, it then also names the flags of the second cluster. */
+function addSecondFlags(error: unknown): never {
+  const isFailure = error instanceof CodedError && !(error instanceof UsageError);
+  if (!isFailure || !FIRST_CREDENTIALS.test(error.hint ?? '')) throw error;
+  const hint = `${error.hint}; for the second cluster, use --to-user, --to-cacert, --to-cert and --to-key instead`;
+  throw new CodedError(error.code, error.message, { cause: error, hint });
 }
 
 /** Converts the --to-… flags to the ordinary ones. Throws UsageError. */

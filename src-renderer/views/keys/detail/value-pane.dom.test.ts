@@ -53,7 +53,7 @@ test.each<[ViewKind, Uint8Array]>([
     throw new RangeError('Invalid string length');
   };
   if (kind === 'base64') Object.assign(value, { toBase64: fail });
-  else vi.stubGlobal('Blob', new Proxy(fail, { construct: fail }));
+  else vi.stubGlobal('DecompressionStream', new Proxy(fail, { construct: fail }));
   onTestFinished(() => void vi.unstubAllGlobals());
   const current = new SvelteMap([['value', value]]);
   const { find, view } = renderInApp(ValuePane, {

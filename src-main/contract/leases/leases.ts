@@ -55,8 +55,8 @@ export const LEASE_CALLS = {
   },
   /** Returns the remaining TTL, without the keys. */
   'leases.ttl': {
-    input: inCluster({ id: leaseId }),
-    /** null if the lease no longer exists. */
+    input: inCluster({ id: leaseId, toAttach: z.boolean().optional() }),
+    /** null if the lease no longer exists or, with `toAttach`, if the user may not attach a key to it. */
     output: gives<LeaseTime | null>(),
     effect: 'read',
     cost: 'constant',

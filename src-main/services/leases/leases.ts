@@ -15,6 +15,7 @@ import { featuresMessage } from '#messages/features.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { LeaseKeeper, renewOnce } from '#remote/lease-keeper.ts';
+import { UsableLeases } from '../keys/usable-leases.ts';
 import { pausable } from '../session/pausable.ts';
 import type { StreamSink, StreamSource } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
@@ -23,6 +24,7 @@ import { leaseTimeOf, rejectOverdue } from '../shared/lease-time.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { Poller } from '../shared/poller.ts';
 import type { ClusterAccess } from '../users/access.ts';
+import { RoleCheck } from '../users/role-check.ts';
 import { FRESH_MS } from './cached-lease.ts';
 import { type DeletionSource, findDeletedLeases, markEarlierKeys } from './deleted-keys.ts';
 import { leaseChoices } from './lease-choices.ts';
@@ -53,6 +55,7 @@ export class LeaseInspector implements Disposable {
   readonly watched: WatchedLeases;
   readonly #etcd: EtcdConnection;
   readonly #clock: Clock;
+  readonly #access: ClusterAccess | undefined;
   readonly #keeper: LeaseKeeper;
   readonly #poller: Poller;
   readonly #lister: LeaseLister;
@@ -80,6 +83,7 @@ export class LeaseInspector implements Disposable {
   ) {
     this.#etcd = etcd;
     this.#clock = clock;
+    this.#access = access;
     this.#applied = applied;
     this.#keeper = new LeaseKeeper(etcd, () => this.#readIdsSoon(), clock);
     this.#observer = new LeaseObserver(clock, lastPausedMs, wallClockMs);
@@ -266,7 +270,13 @@ export class LeaseInspector implements Disposable {
   }
 
   async ttl(input: CallParsed<'leases.ttl'>): Promise<CallOutput<'leases.ttl'>> {
-    return leaseTimeOf(await this.#etcd.leaseTimeToLive(hexToLease(input.id), false));
+    const id = hexToLease(input.id);
+    if (input.toAttach) {
+      const usable = new UsableLeases(this.#etcd, (await RoleCheck.begin(this.#access)).keys);
+      await usable.read([id]);
+      if (!usable.has(id)) return null;
+    }
+    return leaseTimeOf(await this.#etcd.leaseTimeToLive(id, false));
   }
 
   dispose(): void {

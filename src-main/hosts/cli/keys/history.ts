@@ -185,7 +185,7 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
     const isSame = now !== null && equalBytes(now.value, was.value);
     const isLive =
       was.lease !== null &&
-      (await client.call('leases.ttl', { clusterId, id: was.lease })) !== null;
+      (await client.call('leases.ttl', { clusterId, id: was.lease, toAttach: true })) !== null;
     const { lease, needsConsent } = writtenLease({
       hadLease: was.lease !== null,
       liveLease: isLive ? was.lease : null,

@@ -28,7 +28,7 @@ export class RestorePlan {
     else {
       // A lease that cannot be read counts as ended. Reading the key reports the error.
       void client
-        .call('leases.ttl', { clusterId, id })
+        .call('leases.ttl', { clusterId, id, toAttach: true })
         .catch(() => null)
         .then((time) => (this.#liveLease = time && id));
     }

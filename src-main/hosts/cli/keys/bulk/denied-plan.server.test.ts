@@ -55,6 +55,17 @@ describe.runIf(hasEtcd)('a plan that the role forbids', () => {
     expect(await raftdeck(`${line} --user reader:word`)).toMatchObject({ code: 1, stdout: '' });
   });
 
+  it('restores a key only without a lease that also holds a forbidden key', async () => {
+    const root = (line: string) => ctl(...line.split(' '), '--user', 'root:secret');
+    const [, lease] = root('lease grant 3600').split(' ');
+    for (const key of ['/other/shared', '/elsewhere']) root(`put ${key} v --lease ${lease}`);
+    root('del /other/shared');
+    const restore = 'keys restore /other/shared --user other:word';
+    expect((await raftdeck(restore)).stderr).toContain('add --include-leased');
+    expect(await raftdeck(`${restore} --include-leased`)).toMatchObject({ code: 0 });
+    expect(root('get /other/shared -w fields')).toContain('"Lease" : 0');
+  });
+
   it('has its forbidden keys in the JSON', async () => {
     const { stdout, stderr } = await raftdeck(
       'keys delete /app/a --dry-run --json --user reader:word',

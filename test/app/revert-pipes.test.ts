@@ -48,8 +48,8 @@ describe.runIf(hasEtcd)('a pipe through grep', { ...inFull, timeout: 600_000 }, 
     const RAFTDECK_DATA_DIR = join(await tempDir(), 'data');
     const env = { ...appEnv(), RAFTDECK_DATA_DIR, ETCDCTL_ENDPOINTS: clientUrl };
     const keys = `'${process.execPath}' '${BIN}' keys`;
-    const run = (line: string) =>
-      follow(spawn('bash', ['-o', 'pipefail', '-c', line], { env })).exit;
+    // The exit code is that of the revert, because a list of net changes exits with 1.
+    const run = (line: string) => follow(spawn('bash', ['-c', line], { env })).exit;
     for (const [drill, log] of logs) {
       const accident = log.changes.filter(({ revision }) => log.isAccident(revision));
       // Among net changes, the first of two deploys is hidden by the second.

@@ -29,7 +29,8 @@ async function ready(command: Raftdeck): Promise<Raftdeck & Summary> {
 
 async function stop(command: Raftdeck): Promise<void> {
   command.process.kill('SIGTERM');
-  expect(await command.exit).toMatchObject({ code: 0, stderr: '' });
+  const { code, stderr } = await command.exit;
+  expect([code, stderr.replace(/^Note: etcd's JSON gateway.*\nhint: .*\n/, '')]).toEqual([0, '']);
 }
 
 /** Listens on these ports until the returned function is called. */

@@ -53,9 +53,8 @@ describe.runIf(hasEtcd)('backup --every', inFull, () => {
   });
 
   it('makes a backup and deletes none if the last one is missing, in the future or damaged', async () => {
-    const { dir, daily } = await start();
-    await daily();
-    await rm(join(dir, 'daily'), { recursive: true });
+    const { daily } = await start();
+    await rm((await daily()).file);
     const { file } = await daily();
     await copyFile(file, dated(file, -48));
     await rename(file, dated(file, 30));

@@ -29,9 +29,11 @@ export const SETUP: Record<string, Script> = {
       raftdeck clusters set dev --node-flag name=other
       raftdeck clusters reset dev
       raftdeck clusters reset dev --yes ${COMMON}
+      changed in stdout.0.revision: a reset raises the revision
       raftdeck keys get name --json
       raftdeck keys export
       raftdeck clusters reset --cluster dev --empty --yes --write-out json
+      changed in stdout.0.revision: a reset raises the revision
       raftdeck keys export
       node pack.mjs
       raftdeck clusters reset dev --seed .dev.tar.gz --entry dev.db --yes

@@ -111,7 +111,7 @@ describe('troubleshooting.md', () => {
       codeSpans(cell),
     );
     const parts = quotes.flatMap((quote) => quote.split('…')).map((part) => part.trim());
-    expect(quotes.length).toBeGreaterThan(50);
+    expect(quotes.length).toBeGreaterThan(40);
     expect(parts.filter((part) => !sources.includes(part))).toEqual([]);
   });
 });

@@ -59,17 +59,21 @@ export async function recover(
     rows: () => list.selectAccident(),
     random: () => list.selectAtRandom(opened),
   };
-  return { rows: await select[drill.method](), hadNetChanges, ...(await revert(page)) };
+  return { rows: await select[drill.method](), hadNetChanges, ...(await revert(page, drill)) };
 }
 
 async function revert(
   page: Page,
+  { method }: Drill,
 ): Promise<Pick<Report, 'missing' | 'hadNeighbours' | 'seesDeletions'>> {
   const id = (name: string) => page.getByTestId(name);
   await id('history-revert').click();
   await expect(id('revert-form')).toHaveAttribute('data-phase', 'checked');
   await expect(id('revert-counting')).toHaveCount(0);
   await expect(id('revert-neighbours-unknown')).toHaveCount(0);
+  // A random selection may span unlisted writes. The rows of an accident must need no such confirmation.
+  if (method === 'random' && (await id('revert-unlisted').isVisible()))
+    await id('revert-accept-unlisted').check();
   if (await id('revert-run').isEnabled()) {
     await id('revert-run').click();
     await id('bulk-outcome').waitFor();

@@ -47,6 +47,7 @@ describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
     expect(entries).toMatchObject([
       { revision: 8, counts: { deleted: 2 }, folder: new Uint8Array(bytes('/app/old/')) },
       { revision: 7, counts: { changed: 1 }, isNet: true },
+      { revision: 6, counts: { changed: 1 }, isNet: true },
     ]);
   });
 

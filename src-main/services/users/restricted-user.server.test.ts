@@ -122,13 +122,13 @@ describe.skipIf(NEWEST === undefined)('a user with a password', inFull, () => {
     const { client, clusterId } = await logIn(shared.store);
     const preview = async () => {
       const scope = { kind: 'prefix', prefix: bytes('/registry/') } as const;
-      const { ends } = client.open('keys.bulkCheck', {
+      const { items, ends } = client.open('keys.bulkCheck', {
         clusterId,
         scope,
         action: { kind: 'delete' },
       });
       await until('the preview', () => ends.length > 0);
-      return ends[0]?.message;
+      return (ends[0] ?? items.at(-1)?.denial?.error)?.message;
     };
     expect(await preview()).toContain('team may not change 1 key: /registry/pods/shop/web');
     await setTeamRole(shared.store, ['/registry/']);

@@ -18,7 +18,7 @@ import { describeRange, formatLatest } from '#lib/time-range.ts';
 import { historyMessages } from '../messages.ts';
 import type { FoldedRow } from '../runs/folded-rows.svelte.ts';
 import ChangeCounts from './ChangeCounts.svelte';
-import type { RowLabel } from './row-label.ts';
+import { listOthers, type RowLabel } from './row-label.ts';
 import { hasUncertainKeys, kindOf, revisionOf, timeRangeOf } from './rows.ts';
 
 interface Props {
@@ -48,6 +48,7 @@ const when = (atMs: number) => formatWhen(atMs, app.nowMs);
 const [deletion, ...others] = $derived(
   entry === null || row.spans.length === 0 ? [] : deletionsOf(entry),
 );
+const otherKeys = $derived(listOthers(label));
 const tooltip = $derived(
   row.run && entry?.folder
     ? displayBytes(entry.folder)
@@ -71,10 +72,9 @@ const tooltip = $derived(
   {/if}
   {#if label.key !== ''}
     <KeyName shown={label.key} marks={wordSpans(label.key, words, 0)} />
-    {#if label.others.length > 0}
-      <bdi class="mono ell others" dir="ltr">+ <ExactText isKey shown={label.others.join(', ')} /></bdi>
+    {#if otherKeys !== ''}
+      <bdi class="mono ell others" dir="ltr">+ <ExactText isKey shown={otherKeys} /></bdi>
     {/if}
-    {#if label.more > 0}<span class="faint more">{w('moreKeys', { n: label.more })}</span>{/if}
   {:else if operation === null}
     <span class="dim ell">{w('severalKeys')}</span>
   {/if}
@@ -124,14 +124,11 @@ const tooltip = $derived(
     flex: none;
     margin-left: auto;
   }
-  /* These names give way before the first key does, but one stays recognisable. */
+  /* These names take only the space that the first key leaves. */
   .others {
-    flex: 1 1 8ch;
-    min-width: 5ch;
+    flex: 1 1 0;
+    min-width: 0;
     max-width: max-content;
-  }
-  .more {
-    flex: none;
   }
   .verb {
     flex: none;

@@ -68,6 +68,9 @@ async function checkRead({ name, run }: Read, apps: Shared): Promise<Outcome> {
   const showsAll = listsLeases && (await showsAllLeasedKeys(apps.store));
   // Only root sees the names of keys in the Raft log.
   const readable = name === 'raft.follow' ? [] : root.names.filter(isReadable);
+  // The preview of the copy names its forbidden destinations, which follow from the readable keys.
+  if (name === 'keys.bulkCheck')
+    readable.push(...readable.map((key) => key.replace('/app/', '/large/')));
   if (team.error === null) expect(team.names).toEqual(showsAll ? root.names : readable);
   else expectReason(team.error);
   return team.error === null ? 'limited' : 'refused';

@@ -72,14 +72,14 @@ const tooltip = $derived(
   {/if}
   {#if label.key !== ''}
     <KeyName shown={label.key} marks={wordSpans(label.key, words, 0)} />
-    {#if otherKeys !== ''}
-      <bdi class="mono ell others" dir="ltr">+ <ExactText isKey shown={otherKeys} /></bdi>
-    {/if}
   {:else if operation === null}
     <span class="dim ell">{w('severalKeys')}</span>
   {/if}
 </span>
 <span role="gridcell">
+  {#if otherKeys !== ''}
+    <bdi class="mono ell others" dir="ltr">+ <ExactText isKey shown={otherKeys} /></bdi>
+  {/if}
   {#if state !== 'done'}
     <span class="med" class:t-warn={state === 'interrupted' || state === 'unreadable'}>{operationText(state)}</span>
   {/if}
@@ -124,7 +124,7 @@ const tooltip = $derived(
     flex: none;
     margin-left: auto;
   }
-  /* These names take only the space that the first key leaves. */
+  /* These names are not in the key's cell, where they would cut a long key. They take the space that the count leaves. */
   .others {
     flex: 1 1 0;
     min-width: 0;

@@ -18,7 +18,7 @@ import { historyMessages } from '../messages.ts';
 import type { FoldedRow, FoldedRows } from '../runs/folded-rows.svelte.ts';
 import { isSelectable, type Selection } from '../selection/selection.svelte.ts';
 import EntryCells from './EntryCells.svelte';
-import { labelOf, listOthers, type RowLabel } from './row-label.ts';
+import { labelOf, type RowLabel } from './row-label.ts';
 import { kindOf, revisionOf, timeRangeOf } from './rows.ts';
 
 interface Props {
@@ -129,10 +129,8 @@ export function revealSelected(): void {
   if (selected >= 0) list?.reveal(selected);
 }
 
-function labelCells(label: RowLabel): number {
-  const { title, key } = label;
-  const others = listOthers(label);
-  return cellsOf(title + key + (others && ` + ${others}`)) + (title === '' ? 0 : ICON_CELLS);
+function labelCells({ title, key }: RowLabel): number {
+  return cellsOf(title + key) + (title === '' ? 0 : ICON_CELLS);
 }
 
 function select(index: number): void {

@@ -56,7 +56,7 @@ export function labelOf(
   return isNamedByTitle ? { title, key: '', others: [], more: 0 } : { title, ...named };
 }
 
-/** Returns the names after the first key. The next cell has the number of keys, so an ellipsis stands for the rest. */
+/** Returns the names after the first key. The row also has the number of keys, so an ellipsis stands for the rest. */
 export function listOthers({ others, more }: RowLabel): string {
   return (more === 0 ? others : [...others, '…']).join(', ');
 }

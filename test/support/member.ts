@@ -78,7 +78,10 @@ export class TestMember {
 
   /** Spawns the process without waiting. These flags apply to this run only and override the others. */
   run(...flags: string[]): this {
-    const { command, args, env } = this.#spec;
+    const { command, args } = this.#spec;
+    const env = { ...this.#spec.env };
+    // Like etcd, the node rejects a setting that is both a flag and a variable.
+    if (flags.includes('--database-url')) delete env.ETCD_DATABASE_URL;
     const own = [...this.#flags].flatMap(([name, value]) =>
       value === true ? [`--${name}`] : [`--${name}`, value],
     );

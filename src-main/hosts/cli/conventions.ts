@@ -66,11 +66,10 @@ export function applyConventions(command: Command): void {
   if (command.registeredArguments.some((argument) => argument.name() === 'cluster')) {
     command.option('--cluster <cluster>', 'the same as the argument', nonEmpty);
   }
-  // The connection flags are the subject of these commands.
-  const isSubject = command.parent?.name() === 'connections' || command.name() === 'options';
   const isShared = ({ long = '' }: Option) =>
     CONNECTION_FLAGS.includes(long) || SECOND_LOGIN.test(long);
-  referToTopic(command, has('--cluster') && !isSubject ? command.options.filter(isShared) : []);
+  const refers = has('--cluster') && command.name() !== 'options';
+  referToTopic(command, refers ? command.options.filter(isShared) : []);
 }
 
 function addWriteOut(command: Command): void {

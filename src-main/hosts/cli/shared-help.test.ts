@@ -1,8 +1,26 @@
 // @module-tag integration
 import { expect, it } from 'vitest';
+import { allCommands } from '#test/support/command-tree.ts';
 import { runInProcess } from './testing/in-process.ts';
 
 const helpOf = async (line: string) => (await runInProcess([...line.split(' '), '--help'])).stdout;
+
+it('fits the options of every command on a screen', () => {
+  const tooLong = allCommands().filter(({ command }) => {
+    const help = command.configureOutput({ getOutHelpWidth: () => 80 }).helpInformation();
+    const [options = ''] = /^Options:\n.*?(?=\n\n|\n$(?!.))/ms.exec(help) ?? [];
+    return options.split('\n').length > 24;
+  });
+  expect(tooLong.map(({ line }) => line)).toEqual([]);
+});
+
+it.each([
+  ['clusters create', '--timing'],
+  ['keys export', '--proto-type'],
+])('names an option of %s that only the topic describes', async (line, flag) => {
+  expect(await helpOf(line)).toMatch(new RegExp(`^For [^.]*${flag}[^.]*"raftdeck\\soptions"`, 'm'));
+  expect((await runInProcess(['options'])).stdout).toContain(`  ${flag} <`);
+});
 
 it.each([
   'keys list',
@@ -12,13 +30,12 @@ it.each([
   'keys changes',
   'storage reclaim',
   'status',
-])('fits the options of %s on a screen, and refers to the shared ones', async (line) => {
+])('refers to the shared options in the help of %s', async (line) => {
   const help = await helpOf(line);
   const [options = ''] = /^Options:\n.*?(?=\n\n)/ms.exec(help) ?? [];
   expect(options).toContain('--json');
-  expect(options.split('\n').length, options).toBeLessThanOrEqual(24);
   expect(options).not.toMatch(/--cacert|big5/);
-  expect(help).toContain('"raftdeck options"');
+  expect(help).toMatch(/"raftdeck\soptions"/);
 });
 
 it.each(['options', 'help options'])('lists what commands share in "%s"', async (line) => {

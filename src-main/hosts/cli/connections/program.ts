@@ -73,13 +73,13 @@ export function addConnections(
 
 function addEditors(connections: Command, output: Output, report: Report): void {
   const load = () => import('./save.ts');
-  settings(connections.command('add'))
+  addSettings(connections.command('add'))
     .description('test a connection and save it')
     .argument('<name>', 'name of the connection', nonEmpty)
     .action(async (name: string, flags: SaveFlags) => {
       report(await (await load()).add(name, flags, output));
     });
-  settings(connections.command('edit'))
+  addSettings(connections.command('edit'))
     .description('change the given settings of a connection, and keep the others')
     .argument('<cluster>', CLUSTER_HELP)
     .option('--name <name>', 'rename the connection', nonEmpty)
@@ -102,7 +102,7 @@ function addEditors(connections: Command, output: Output, report: Report): void 
     });
 }
 
-function settings(command: Command): Command {
+export function addSettings(command: Command): Command {
   const route = (flags: string, help: string, ...others: string[]) =>
     new Option(flags, help).argParser(nonEmpty).conflicts(others);
   command

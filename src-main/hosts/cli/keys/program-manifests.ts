@@ -37,7 +37,7 @@ export function addManifests(
     .option('--definitions', 'add the CRDs and namespaces that the objects need')
     .option('--keep-assigned', 'keep assigned cluster IPs, node ports and nodes')
     .option('--encryption-config <file>', "the API server's EncryptionConfiguration", nonEmpty)
-    .option('-o, --output <file>', 'a new file with mode 0600 (default: standard output)', nonEmpty)
+    .option('-o, --output <file>', 'a new file with mode 0600 (default: stdout)', nonEmpty)
     .addHelpText('after', HELP)
     .action(async (args: string[], flags: ManifestFlags) => {
       const { exportManifests } = await import('./manifests.ts');

@@ -20,14 +20,57 @@ function expectLines(args: string[], expected: () => string[]): Step {
 
 const listNames = () => pairsOf(MANY_KEYS).map(([key]) => key);
 
-const NEARBY_JOBS: readonly Job[] = [
+const GET: Job = {
+  id: 'get',
+  title: 'get one key',
+  store: 'single',
+  raftdeck: expectLines(['keys', 'get', KEY], () => [VALUE]),
+  etcdctl: [expectLines(['get', KEY, '--print-value-only'], () => [VALUE])],
+};
+
+const WRITTEN = { key: Buffer.from('/bench/written'), value: 'new' };
+
+function putStep(...command: string[]): Step {
+  const check: Step['check'] = async (_, { etcd }) => {
+    const { kvs } = await etcd.range({ key: WRITTEN.key });
+    checkSame(
+      kvs.map(({ value }) => value.toString()),
+      [WRITTEN.value],
+    );
+  };
+  return { args: [...command, WRITTEN.key.toString(), WRITTEN.value], check };
+}
+
+/** The exit code reports the health, so the output only has to name the member's address. */
+function statusStep(...command: string[]): Step {
+  const check = (stdout: string) => checkSame(/127\.0\.0\.1/.exec(stdout) ?? [], ['127.0.0.1']);
+  return { args: command, check };
+}
+
+const SHORT_JOBS: readonly Job[] = [
+  GET,
+  { ...GET, id: 'get-saved', title: 'get one key, saved cluster', isSaved: true },
   {
-    id: 'get',
-    title: 'get one key',
+    id: 'put-saved',
+    title: 'put one key, saved cluster',
     store: 'single',
-    raftdeck: expectLines(['keys', 'get', KEY], () => [VALUE]),
-    etcdctl: [expectLines(['get', KEY, '--print-value-only'], () => [VALUE])],
+    isSaved: true,
+    prepare: async ({ etcd }) => void (await etcd.deleteRange({ key: WRITTEN.key })),
+    raftdeck: putStep('keys', 'put'),
+    etcdctl: [putStep('put')],
   },
+  {
+    id: 'status-saved',
+    title: 'status, saved cluster',
+    store: 'single',
+    isSaved: true,
+    raftdeck: statusStep('status'),
+    etcdctl: [statusStep('endpoint', 'status')],
+  },
+];
+
+const NEARBY_JOBS: readonly Job[] = [
+  ...SHORT_JOBS,
   {
     id: 'list',
     title: 'list 100,000 keys',
@@ -51,11 +94,10 @@ export function tabulateCommands(results: Results): PageTable {
         }),
       ),
     );
-    // For one key, etcdctl's time is so short that only the comparison with Node means anything.
-    const ratios =
-      job.id === 'get'
-        ? [cells.ratioOfMedians('raftdeck', EMPTY_NODE), '', '']
-        : ['', cells.ratioOfMedians('raftdeck', ETCDCTL), withoutStart];
+    // etcdctl's time for one request is so short that only the comparison with Node means anything.
+    const ratios = SHORT_JOBS.includes(job)
+      ? [cells.ratioOfMedians('raftdeck', EMPTY_NODE), '', '']
+      : ['', cells.ratioOfMedians('raftdeck', ETCDCTL), withoutStart];
     return [job.title, cells.median(), cells.median(EMPTY_NODE), cells.median(ETCDCTL), ...ratios];
   });
   const head = ['command', 'Raftdeck', 'empty Node', 'etcdctl'];

@@ -46,6 +46,8 @@ export interface Job {
   id: string;
   title: string;
   store: StoreName;
+  /** Raftdeck names a saved connection instead of an address. No app is open. */
+  isSaved?: boolean;
   /** Runs before each tool's turn, and is not timed. */
   prepare?(workspace: Workspace): Promise<void>;
   raftdeck: Step;

@@ -22,7 +22,7 @@ import type { Run } from './selection.ts';
 /** etcdctl's defaults of 2 and 5 s are too short for these links. */
 const ETCDCTL_TIMEOUTS = ['--dial-timeout=30s', '--command-timeout=10m'];
 const EMPTY_FILE = 'empty.cjs';
-const CONNECTION = 'distant';
+const CONNECTION = 'saved';
 
 export interface RemotePlan {
   etcd: Engine;
@@ -139,9 +139,9 @@ async function runRaftdeck(
   const run = (invocation: Pick<Step, 'args'>) =>
     runCommand([process.execPath, build], invocation, workspace.dir, bastion?.variables);
   let target = ['--endpoints', cluster.clientUrls.join()];
-  if (bastion !== undefined) {
-    const settings = ['--endpoints', address, '--ssh', bastion.destination, '--no-test'];
-    await run({ args: ['connections', 'add', CONNECTION, ...settings] });
+  if (bastion !== undefined || job.isSaved) {
+    const settings = bastion ? ['--endpoints', address, '--ssh', bastion.destination] : target;
+    await run({ args: ['connections', 'add', CONNECTION, ...settings, '--no-test'] });
     target = ['--cluster', CONNECTION];
   }
   return runSteps([job.raftdeck], target, run, cluster, workspace);

@@ -235,6 +235,20 @@ describe('net changes', () => {
     expect(revisionsOf('/beat/0')).toHaveLength(1);
   });
 
+  it('give the same writes and deletions in one larger page as in several', async () => {
+    const store = new Store();
+    store.fill('/old/', 2 * NET_PAGE_DELETIONS);
+    store.compact();
+    for (let i = 0; i < 2 * NET_PAGE_DELETIONS; i++) {
+      store.delete(`/old/${String(i).padStart(5, '0')}`);
+      store.put(`/new/${i}`);
+    }
+    const small = await store.allPages();
+    const large = await store.allPages({ scale: 4 });
+    expect([small.length, large.length]).toEqual([3, 1]);
+    expect(large.flatMap(rows)).toEqual(small.flatMap(rows));
+  });
+
   it('list all keys only once for all pages and the selected revision', async () => {
     expectToCross('history: long list of keys');
     const store = new Store();

@@ -60,7 +60,7 @@ export async function readNetPage(
 async function readPage(
   source: NetSource,
   listing: KeyListing,
-  { filter, search = { words: [] }, ...wanted }: NetInput,
+  { filter, search = { words: [] }, scale = 1, ...wanted }: NetInput,
   bounds: HistoryBounds,
   signal: AbortSignal,
 ): Promise<HistoryPage> {
@@ -69,19 +69,20 @@ async function readPage(
   const page = { ...bounds, after: oldest, upTo, entries: [], isConfirmed: true };
   if (oldest === upTo) return page;
   const { clock } = source.times;
+  const [maxWrites, maxDeletions] = [scale * NET_PAGE_WRITES, scale * NET_PAGE_DELETIONS];
   const changeFilter = await source.values.createFilter(search);
   const range = rangeOfFilter(filter);
   const listedAt = Math.min(Math.max(wanted.listedAt ?? upTo, upTo), bounds.newest);
   const listed = await source.lists.list(listing, range, listedAt);
   let revisions = groupWrites(filter.onlyDeletions ? [] : listed, page);
-  let after = findPageStart(revisions, changeFilter) ?? oldest;
+  let after = findPageStart(revisions, changeFilter, maxWrites) ?? oldest;
   let ofBusyKeys = new Set<number>();
   if (!filter.onlyDeletions) {
     const { rare, busy } = await divideRewrittenKeys(listing, listed, oldest, changeFilter);
     ofBusyKeys = new Set(busy.map(({ modRevision }) => modRevision));
     const earlier = await readEarlierVersions(listing, rare, { after, upTo });
     revisions = groupWrites([...listed, ...earlier], { after, upTo });
-    after = findPageStart(revisions, changeFilter) ?? after;
+    after = findPageStart(revisions, changeFilter, maxWrites) ?? after;
   }
 
   const kept = listed.filter(({ createRevision }) => createRevision <= upTo);
@@ -110,9 +111,9 @@ async function readPage(
       revisions.set(revision, { revision, written, deleted: keys, deletedCount: count });
       reached = revision - 1;
       if (hasMatchingKey(keys, changeFilter)) matches += 1;
-      if (matches === NET_PAGE_DELETIONS) break;
+      if (matches === maxDeletions) break;
     }
-    if (matches < NET_PAGE_DELETIONS && clock.nowMs() < deadlineMs) continue;
+    if (matches < maxDeletions && clock.nowMs() < deadlineMs) continue;
     after = reached;
     break;
   }
@@ -141,11 +142,12 @@ function groupWrites(keys: readonly ListedKey[], span: RevisionSpan): Map<number
 function findPageStart(
   revisions: ReadonlyMap<number, NetRevision>,
   filter: ChangeFilter,
+  maxWrites: number,
 ): number | undefined {
   let matches = 0;
   return newestFirst(revisions).find(({ written }) => {
     if (hasMatchingKey(written, filter)) matches += 1;
-    return matches > NET_PAGE_WRITES;
+    return matches > maxWrites;
   })?.revision;
 }
 

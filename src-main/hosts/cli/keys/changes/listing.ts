@@ -1,6 +1,7 @@
 /** Lists the changes that a query selects. `keys changes` prints them, and `keys revert` reverts them. */
 import { CodedError } from '#base/errors.ts';
 import { firstIndex } from '#base/first-index.ts';
+import { nextNetScale } from '#common/changes/net-scale.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import {
@@ -134,10 +135,13 @@ export class ChangeListing {
   async *#readGroup(group: RevisionSpan, limit: number): AsyncGenerator<ListedPage> {
     const { after } = group;
     let listedAt: number | undefined;
+    let scale = 1;
     for (let { upTo } = group; upTo > Math.max(after, this.#bounds.compactedAt);) {
       const replayed = listedAt === undefined ? await this.#replay({ after, upTo }, limit) : null;
       if (replayed === null) listedAt ??= upTo;
-      const page = replayed ?? (await this.#readNet({ after, upTo }, listedAt));
+      const page = replayed ?? (await this.#readNet({ after, upTo }, listedAt, scale));
+      // A page searches a fixed number of values, so a larger one would leave more of them unsearched.
+      if (replayed === null && this.query.words.length === 0) scale = nextNetScale(scale);
       const missed = replayed === null ? await this.#readMissed(page) : [];
       const pages = [page, ...missed];
       const entries = pages.flatMap((one) => one.entries).filter((one) => this.#spanOf(one));
@@ -173,8 +177,8 @@ export class ChangeListing {
     }
   }
 
-  async #readNet(span: RevisionSpan, listedAt = span.upTo): Promise<HistoryPage> {
-    const input = { ...this.#input, ...span, listedAt };
+  async #readNet(span: RevisionSpan, listedAt = span.upTo, scale = 1): Promise<HistoryPage> {
+    const input = { ...this.#input, ...span, listedAt, scale };
     return this.#note(await this.#target.client.call('history.netPage', input));
   }
 

@@ -68,7 +68,7 @@ export const KEY_BULK_CALLS = {
   },
   /** Previews the undo of an operation without changing anything. */
   'keys.undoCheck': {
-    input: inCluster({ id: bulkId, ifExpensive, listsAll }),
+    input: inCluster({ id: bulkId, ifExpensive, listsAll, includesLeased }),
     output: gives<UndoCheck>(),
     effect: 'read',
     cost: 'result',
@@ -108,7 +108,7 @@ export const KEY_BULK_STREAMS = {
   },
   /** Undoes an operation, and skips keys that have changed since. Calling it again resumes an interrupted undo. */
   'keys.bulkUndo': {
-    input: inCluster({ id: bulkId, stays, ifExpensive }),
+    input: inCluster({ id: bulkId, stays, ifExpensive, includesLeased }),
     output: gives<BulkProgress>(),
     effect: 'destroy',
     needs: 'write',

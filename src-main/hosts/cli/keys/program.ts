@@ -311,7 +311,7 @@ function addOperations(keys: Command, output: Output, report: Report): void {
     .action(async (id: string | undefined, flags: OperationFlags) => {
       report(await (await load()).cancelOperation(id, flags, output));
     });
-  common(keys.command('undo'))
+  withIncludeLeased(common(keys.command('undo')))
     .description('undo a bulk operation or an edit')
     .option('--dry-run', DRY_RUN_HELP)
     .option('--no-download', NO_DOWNLOAD_HELP)

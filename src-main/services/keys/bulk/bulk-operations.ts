@@ -34,6 +34,7 @@ import { checkDeletion } from './import-deletion.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import { findUnsettled, JournalRecovery, type OpenJournal } from './journal-recovery.ts';
 import { type CheckedRules, type ImportChoice, importSteps } from './key-import.ts';
+import { withoutEndedLeases, withoutExpiredValues } from './lease-check.ts';
 import type { OperationFile } from './operation-file.ts';
 import { OperationFolder } from './operation-folder.ts';
 import { type ApplyWork, editOf, isRevert, type Work, writesPerKey } from './operation-header.ts';
@@ -171,25 +172,30 @@ export class BulkOperations implements Disposable {
 
   /** Starts undoing an operation, or resumes an unfinished undo. Throws NotFound or FailedPrecondition. */
   undo(
-    { id, stays }: { id: string } & Detachable,
+    {
+      id,
+      stays,
+      includesLeased,
+    }: { id: string; includesLeased?: boolean | undefined } & Detachable,
     sink: StreamSink<BulkProgress>,
     policy: ReplayPolicy = {},
   ) {
+    const rules = { policy, includesLeased };
     return this.#start(sink, stays, async (role, signal) => {
       const undone = await this.#recovery.settleTree(id, (one) =>
         one.undos.find(({ canResume }) => canResume),
       );
-      const unfinished = undone.requireUndoable();
-      if (unfinished) return { ...(await this.#reopen(unfinished, role, signal)), policy };
+      const unfinished = undone.requireUndoable(includesLeased);
+      if (unfinished) return { ...(await this.#reopen(unfinished, role, signal)), ...rules };
       await this.#recovery.settle(id);
       const planned = { target: undone, earlierUndos: undone.undos, journal: undefined };
       await role.checkSteps(() => undoStepsToCheck(this.#folder, planned));
       const { firstKey, work } = undone.header;
-      const edit = await planEditUndo(this.#startupReader, this.#folder, undone);
+      const edit = await planEditUndo(this.#startupReader, this.#folder, undone, includesLeased);
       const undo: Work = { kind: 'undo', of: id, writesPerKey: writesPerKey(work), ...edit };
       if (isRevert(work)) undo.isOfRevert = true;
       if (undone.isReversal) undo.isRedo = true;
-      return { ...(await this.#create(undo, firstKey)), policy, isNewUndo: true };
+      return { ...(await this.#create(undo, firstKey)), ...rules, isNewUndo: true };
     });
   }
 
@@ -198,13 +204,13 @@ export class BulkOperations implements Disposable {
     id: string,
     signal: AbortSignal,
     policy: ReplayPolicy = {},
-    { listsAll }: Pick<CallParsed<'keys.undoCheck'>, 'listsAll'> = {},
+    { listsAll, includesLeased }: Partial<CallParsed<'keys.undoCheck'>> = {},
   ): Promise<UndoCheck> {
     this.#requireIdle();
     await this.#folder.requireUnclaimed();
     const [etcd, folder] = [this.#startupReader, this.#folder];
     const undone = await folder.get(id);
-    const before = undone.requireUndoable();
+    const before = undone.requireUndoable(includesLeased);
     const { journal } = await this.#recovery.open(id);
     await journal.close();
     const resumed = before && (await folder.open(before.id, { withPending: true }));
@@ -215,7 +221,7 @@ export class BulkOperations implements Disposable {
     await role.noteSteps(() => undoStepsToCheck(folder, planned));
     role.requireReadable();
     const verdict = role.verdict();
-    const { edit } = await planEditUndo(etcd, folder, undone);
+    const { edit } = await planEditUndo(etcd, folder, undone, includesLeased);
     const source = { connection: this.#etcd, folder, policy, retry: { ...this.#retry, signal } };
     const undo = unsentUndo(source, planned);
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
@@ -224,6 +230,7 @@ export class BulkOperations implements Disposable {
       signal,
       rejectsConflicts,
       listsAll,
+      includesLeased,
     });
     return {
       ...check,
@@ -370,7 +377,7 @@ export class BulkOperations implements Disposable {
 
   async #run(
     operation: Operation,
-    { id, journal, startRevision, policy = {}, isNewUndo }: Opened,
+    { id, journal, startRevision, policy = {}, isNewUndo, includesLeased }: Opened,
     signal: AbortSignal,
     sink: StreamSink<BulkProgress>,
   ): Promise<void> {
@@ -395,11 +402,12 @@ export class BulkOperations implements Disposable {
     const { work } = journal.header;
     const [edit, isUndo] = [editOf(work), work.kind === 'undo'];
     const rejectsConflicts = edit?.keys !== undefined;
+    const byDefault = isUndo && edit === null ? withoutExpiredValues : undefined;
     const { thrown, ...end } = await runBulk(writer, steps, {
       ...options,
       ...undoOptions,
       rejectsConflicts,
-      deletesExpired: isUndo && edit === null,
+      adaptLeases: includesLeased ? withoutEndedLeases : byDefault,
       // The journal may have the only copy of a value that an undo restores.
       holdsOversized: isUndo,
     });
@@ -475,4 +483,6 @@ export class BulkOperations implements Disposable {
 interface Opened extends OpenJournal {
   policy?: ReplayPolicy;
   isNewUndo?: true;
+  /** Applies only to this run of an undo, and is not journaled. */
+  includesLeased?: boolean | undefined;
 }

@@ -24,6 +24,7 @@ import {
   type RunProgress,
   sizeOfAll,
 } from './bulk-progress.ts';
+import type { LeaseAdapter } from './lease-check.ts';
 import {
   type AttemptOutcome,
   conclude,
@@ -61,8 +62,7 @@ export interface BulkOptions extends RetryOptions {
   revise?: ((steps: readonly BulkStep[]) => Promise<readonly BulkStep[]>) | undefined;
   /** Once it returns true, the progress has the field of this name. */
   mayRestoreDeleted?: (() => boolean) | undefined;
-  /** See withoutExpiredValues. */
-  deletesExpired?: boolean;
+  adaptLeases?: LeaseAdapter | undefined;
   /** Leaves an oversized step pending instead of skipping it, so that a resume sends it again. */
   holdsOversized?: boolean;
   /** Fails with Conflict instead of skipping a step, as long as nothing has been written. */

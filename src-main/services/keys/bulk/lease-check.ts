@@ -32,6 +32,19 @@ export class LeaseCheck {
   }
 }
 
+/** Changes a step whose puts name leases that have ended. The step is skipped if one of them remains. */
+export type LeaseAdapter = (step: BulkStep, ended: ReadonlySet<bigint>) => BulkStep;
+
+/** For an undo that includes leased keys: writes them without their ended lease, so that they never expire. */
+export function withoutEndedLeases(step: BulkStep, ended: ReadonlySet<bigint>): BulkStep {
+  const adapt = (change: BulkChange): BulkChange => {
+    const { put } = change;
+    if (put === null || put === 'stays' || !ended.has(put.lease ?? 0n)) return change;
+    return { ...change, put: { ...put, lease: 0n } };
+  };
+  return { ...step, changes: step.changes.map(adapt) };
+}
+
 /**
  * Adapts a step of an undo to leases that have ended. An overwritten value would have expired by now, so the value that
  * replaced it is deleted. Other changes stay as they are and are skipped, because a key must not outlive its lease.

@@ -140,11 +140,16 @@ export class Operation {
     return this.hasWritten && !isSpent && !this.isHidden && !this.#isBeingUndone;
   }
 
-  /** Returns the undo to resume, or undefined if undoing needs a new one. Throws NotFound if nothing is left to undo. */
-  requireUndoable(): Operation | undefined {
+  /**
+   * Returns the undo to resume, or undefined if undoing needs a new one. Throws NotFound if nothing is left to undo. With
+   * `includesLeased`, the keys that the last undo has skipped for their lease are left.
+   */
+  requireUndoable(includesLeased = false): Operation | undefined {
     const latest = this.undos.at(-1);
     if (latest?.canResume) return latest;
     if (this.canUndo || !(this.hasWritten || this.isSuperseded)) return undefined;
+    const hasLeased = latest?.state === 'done' && latest.progress.leaseEnded > 0;
+    if (includesLeased && hasLeased && !this.isHidden) return undefined;
     const reason = this.isSuperseded ? 'superseded' : 'restSkipped';
     const message = keysMessage(this.state === 'undone' ? 'alreadyUndone' : reason);
     throw failure('NotFound', message, this.#hintAtUndo(this.isReversal));

@@ -96,11 +96,13 @@ export async function planEditUndo(
   etcd: PlanEtcd,
   folder: OperationFolder,
   target: Operation,
+  includesLeased = false,
 ): Promise<{ edit?: EditInfo }> {
   const info = editOf(target.header.work);
   if (info === null) return {};
   const edit = { verb: info.verb, bytes: info.bytes, isReverted: !info.isReverted };
-  const recorded = await editsInEffect(folder, target);
+  const inEffect = await editsInEffect(folder, target);
+  const recorded = includesLeased ? inEffect.map((one) => ({ ...one, formerLease: 0n })) : inEffect;
   const [first] = recorded;
   if (first === undefined) return { edit };
   if (info.keys === undefined) {

@@ -8,7 +8,7 @@ import { isOverLimit, RemoteError } from '#remote/errors.ts';
 import { failure } from '../../shared/errors.ts';
 import { type BulkChange, type BulkStep, leaseOf, toReads, toTxn } from '../bulk-change.ts';
 import { sizeOfAll } from './bulk-progress.ts';
-import { LeaseCheck, withoutExpiredValues } from './lease-check.ts';
+import { type LeaseAdapter, LeaseCheck } from './lease-check.ts';
 import type { PendingAttempt } from './pending-writes.ts';
 import { type RetryOptions, withRetries } from './retry.ts';
 import { canApplyTwice, findOutcome, type OutcomeSource, type TxnOutcome } from './txn-outcome.ts';
@@ -34,9 +34,9 @@ export async function sendAttempt(
   attempt: PendingAttempt,
   {
     retries,
-    deletesExpired = false,
+    adaptLeases = (step) => step,
     ...retry
-  }: RetryOptions & { retries: boolean; deletesExpired?: boolean },
+  }: RetryOptions & { retries: boolean; adaptLeases?: LeaseAdapter | undefined },
 ): Promise<SendResult> {
   const { steps } = attempt;
   let { mayBeApplied } = attempt;
@@ -52,7 +52,7 @@ export async function sendAttempt(
     error = thrown;
   }
   if (!isRefusal(error)) return { kind: 'failed', error, mayBeApplied };
-  if (error.code === 'NotFound') return findExpiredLeases(etcd, steps, deletesExpired, retry);
+  if (error.code === 'NotFound') return findExpiredLeases(etcd, steps, adaptLeases, retry);
   // If the quota is reached between its two checks, etcd applies the transaction and still reports NoSpace.
   const isFull = error.code === 'NoSpace';
   if (!isFull && !(mayBeApplied && isOverLimit(error))) {
@@ -159,7 +159,7 @@ async function conflicting(
 async function findExpiredLeases(
   etcd: AttemptEtcd,
   sent: readonly BulkStep[],
-  deletesExpired: boolean,
+  adaptLeases: LeaseAdapter,
   retry: RetryOptions,
 ): Promise<SendResult> {
   const leases = new LeaseCheck(etcd);
@@ -171,7 +171,7 @@ async function findExpiredLeases(
   } catch (error) {
     return { kind: 'failed', error, mayBeApplied: false };
   }
-  const steps = deletesExpired ? sent.map((step) => withoutExpiredValues(step, ended)) : sent;
+  const steps = sent.map((step) => adaptLeases(step, ended));
   const refusals = new Map<BulkStep, SkippedKey>();
   for (const step of steps) {
     const expired = step.changes.find(({ put }) => ended.has(leaseOf(put)));

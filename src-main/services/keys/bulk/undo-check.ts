@@ -5,7 +5,7 @@ import { type BulkChange, type BulkStep, leaseOf, StepBatcher } from '../bulk-ch
 import { blockedBy } from '../edit-undo.ts';
 import { KeyLookup } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
-import { LeaseCheck, withoutExpiredValues } from './lease-check.ts';
+import { LeaseCheck, withoutEndedLeases, withoutExpiredValues } from './lease-check.ts';
 import type { OperationFile } from './operation-file.ts';
 import { overlapReads } from './overlap-reads.ts';
 import { SampleLimit } from './sample-limit.ts';
@@ -14,6 +14,7 @@ interface UndoCheckOptions {
   signal: AbortSignal;
   rejectsConflicts: boolean;
   listsAll?: boolean | undefined;
+  includesLeased?: boolean | undefined;
 }
 
 /** Evaluates the conditions of the steps with reads. With `rejectsConflicts`, it throws instead of skipping a step. */
@@ -21,12 +22,13 @@ export async function checkUndo(
   etcd: PlanEtcd,
   steps: AsyncIterable<BulkStep>,
   uncertain: number,
-  { signal, rejectsConflicts, listsAll }: UndoCheckOptions,
+  { signal, rejectsConflicts, listsAll, includesLeased }: UndoCheckOptions,
 ): Promise<UndoCheck> {
   const check: UndoCheck = { restores: 0, deletes: 0, skipped: 0, uncertain, sample: [] };
   const lookup = new KeyLookup(etcd, { keysOnly: true });
   const limit = new SampleLimit(MAX_BULK_SAMPLE, listsAll);
   const leases = new LeaseCheck(etcd);
+  const adaptLeases = includesLeased ? withoutEndedLeases : withoutExpiredValues;
   const read = async (batch: BulkStep[]) => {
     const keys = batch.flatMap(({ changes }) => changes.map(({ key }) => key));
     return { batch, found: await lookup.find(keys, 0, { signal }) };
@@ -35,7 +37,7 @@ export async function checkUndo(
   for await (const { batch, found } of pages) {
     const ids = batch.flatMap(({ changes }) => changes.map(({ put }) => leaseOf(put)));
     const ended = await leases.findExpired(ids);
-    for (const step of batch.map((one) => withoutExpiredValues(one, ended))) {
+    for (const step of batch.map((one) => adaptLeases(one, ended))) {
       let isSkipped = false;
       for (const change of step.changes) {
         const isModified = (found.shift()?.modRevision ?? 0) !== change.expectModRevision;

@@ -32,7 +32,7 @@ interface Way {
   /** Runs while the lock is held. */
   prepare(scene: Scene): Promise<Write> | Write;
   /** A restore writes the lock's own key, which has been deleted. A copy writes to `other` or below /copy. */
-  kind: 'restore' | 'copy' | 'undo';
+  kind: 'restore' | 'copy';
 }
 
 const dataDir = tempDir();
@@ -158,11 +158,11 @@ const WAYS: Way[] = [
   way('restore', 'a restore of a version', ({ lock, revision }) =>
     command(`restore ${lock} --rev ${revision} --cluster own`),
   ),
-  way('undo', 'the undo of a bulk deletion', async ({ folder }) => {
+  way('restore', 'the undo of a bulk deletion', async ({ folder }) => {
     const { stdout } = await keys(`delete --prefix ${folder} --json --cluster own`);
     return command(`undo ${JSON.parse(stdout).id} --cluster own`);
   }),
-  way('undo', 'the undo of a deletion in the window', async ({ lock, revision }) => {
+  way('restore', 'the undo of a deletion in the window', async ({ lock, revision }) => {
     const input = {
       clusterId: clusters.own.id,
       keys: [bytes(lock)],
@@ -229,7 +229,7 @@ describe.runIf(hasEtcd)('a held lock', () => {
     },
   );
 
-  const restores = WAYS.filter(({ kind }) => kind !== 'copy');
+  const restores = WAYS.filter(({ kind }) => kind === 'restore');
 
   it.for(restores)('gets its lease back in $title', async ({ prepare }) => {
     const scene = await holdLock();
@@ -239,13 +239,12 @@ describe.runIf(hasEtcd)('a held lock', () => {
     expect(await leasesOf(scene)).toEqual([scene.lease]);
   });
 
-  it.for(restores)('is left out of $title once its lease has ended', async ({ prepare, kind }) => {
+  it.for(restores)('is left out of $title once its lease has ended', async ({ prepare }) => {
     const scene = await holdLock();
     const write = await prepare(scene);
     await clusters.own.etcd.leaseRevoke(scene.lease);
     expect((await write(false)) ?? 1).toBe(1);
     expect(await leasesOf(scene)).toEqual([]);
-    if (kind === 'undo') return;
     expect((await write(true)) ?? 0).toBe(0);
     expect(await leasesOf(scene)).toEqual([0n]);
   });
@@ -268,13 +267,18 @@ describe.runIf(hasEtcd)('a held lock', () => {
 
   it('is restored by the command that is suggested after an undo has skipped it', async () => {
     const scene = await holdLock();
+    await put(`${scene.folder}config`, 'kept', 0n);
     const idOf = async (line: string) =>
       JSON.parse((await keys(`${line} --json --cluster own`)).stdout).id;
-    const deletion = await idOf(`delete --prefix ${scene.folder}`);
+    const deletion = await idOf(`delete --prefix ${scene.folder} --yes`);
     await clusters.own.etcd.leaseRevoke(scene.lease);
     const { stderr } = await keys(`operations ${await idOf(`undo ${deletion}`)} --cluster own`);
-    const [suggested = ''] = /restore \S+ --include-leased --cluster own/.exec(stderr) ?? [];
-    expect([(await keys(suggested)).code, await leasesOf(scene)]).toEqual([0, [0n]]);
+    expect(await leasesOf(scene)).toEqual([0n]);
+    const [suggested = ''] = /undo \S+ --include-leased --cluster own/.exec(stderr) ?? [];
+    const preview = JSON.parse((await keys(`${suggested} --dry-run --json`)).stdout);
+    expect(preview).toMatchObject({ restores: 1, skipped: 0 });
+    expect([(await keys(suggested)).code, await leasesOf(scene)]).toEqual([0, [0n, 0n]]);
+    expect((await keys(suggested)).stderr).toContain('already been undone');
   });
 
   it('stays deleted if a revert overwrites its expiry', async () => {

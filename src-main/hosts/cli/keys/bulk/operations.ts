@@ -28,6 +28,7 @@ export interface OperationFlags extends ClusterFlags, EscapeOptions, DownloadFla
   json?: true;
   /** Includes changes to single keys, which would otherwise displace the operation that a script has just run. */
   edits?: true;
+  includeLeased?: true;
 }
 
 /** How long `cancel` waits for another process. The request stays in effect afterwards. */
@@ -69,11 +70,12 @@ function nothingDone({ byAddress }: Target, hasOtherList: boolean): string {
 }
 
 async function listSkipped(
-  { client, clusterId, again }: Target,
+  target: Target,
   id: string,
   flags: OperationFlags,
   output: Output,
 ): Promise<number> {
+  const { client, clusterId, again } = target;
   let unrestored: SkippedKey | undefined;
   await client.follow('keys.skipped', { clusterId, id }, async (keys) => {
     unrestored ??= keys.find((one) => one.why === 'leaseEnded' && one.expectModRevision === 0);
@@ -85,9 +87,11 @@ async function listSkipped(
     return !(await output.write(lines.join('')));
   });
   if (unrestored !== undefined) {
-    const words = keyArgument(formatBytes(unrestored.key, { escapes: true }));
-    const command = suggest(['keys', 'restore', ...words, '--include-leased'], again);
-    output.err(`To restore a key without its lease, so that it never expires, run: ${command}\n`);
+    const { undoes } = await operation(target, id);
+    const key = keyArgument(formatBytes(unrestored.key, { escapes: true }));
+    const words = undoes === null ? ['restore', ...key] : ['undo', undoes];
+    const command = suggest(['keys', ...words, '--include-leased'], again);
+    output.err(`To restore keys without their lease, so that they never expire, run: ${command}\n`);
   }
   return EXIT_OK;
 }
@@ -152,7 +156,7 @@ export function undoOperation(id: string, flags: OperationFlags, output: Output)
     const maxWrites = progress.changed + progress.uncertain;
     const done = undoneText(kind === 'undo' && !isRedo, places);
     const plan: OperationPlan = { maxWrites, places, done, skipped: 0, download: flags.download };
-    const input = { clusterId: target.clusterId, id };
+    const input = { clusterId: target.clusterId, id, includesLeased: flags.includeLeased };
     return runOperation(target, 'keys.bulkUndo', input, plan, flags, output);
   });
 }
@@ -169,7 +173,12 @@ async function previewUndo(
   output: Output,
 ): Promise<number> {
   const { client, clusterId } = target;
-  const input = { clusterId, id, listsAll: listsAllKeys(flags) };
+  const input = {
+    clusterId,
+    id,
+    listsAll: listsAllKeys(flags),
+    includesLeased: flags.includeLeased,
+  };
   const check = await withUndoHistory(target, { ...flags, id }, output, (ifExpensive) =>
     client.call('keys.undoCheck', { ...input, ifExpensive }),
   );

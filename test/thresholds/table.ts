@@ -12,6 +12,7 @@ export const THRESHOLDS: Record<string, string> = {
   'bulk: lost write in a long history': 'src-main/services/keys/bulk/bulk-lost.server.test.ts',
   'compare: large values': 'src-main/services/compare/compare.server.test.ts',
   'compare: many differences': 'src-main/services/compare/differences.test.ts',
+  'history: changes in many revisions': 'src-main/services/history/revert.test.ts',
   'history: distant revisions': 'src-main/services/history/revert.test.ts',
   'history: few deleted among many keys': 'src-main/services/history/net/net-page.test.ts',
   'history: long list of keys': 'src-main/services/history/net/net-page.test.ts',

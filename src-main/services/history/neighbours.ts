@@ -51,10 +51,8 @@ export async function findNeighbours(
   // The pace of a run is its longest gap that recurs. Fewer changes have none, because they may be far apart by chance.
   const [, pace = 1] = named.length < MIN_RUN_ENTRIES ? [] : gapsOf(named).sort((a, b) => b - a);
   const reach = Math.min(MAX_PAUSE, PACE_FACTOR * pace);
-  const read: Reader = async (folder, span, maxKeys) =>
-    (await readEntries(source, folder, span, signal, maxKeys))?.filter(
-      (one) => !selected.has(one.revision),
-    );
+  const read: Reader = (folder, span, maxKeys) =>
+    readEntries(source, folder, span, selected, signal, maxKeys);
   const findAt = async (side: SelectionEnd['side'], { revision, keys }: SelectedRevision) => {
     const change = { key: keys[0] as Uint8Array, revision };
     const { before, after } = await readValues(source.etcd, change, signal);
@@ -126,14 +124,15 @@ export function sharedFolderOf(names: readonly string[]): string {
   return foldersOfName(names[0] ?? '').findLast(isShared) ?? '';
 }
 
-/** Returns the entries newest first. Returns null if a replay is expensive and the folder has more than `maxKeys`. */
+/** Returns the unselected entries newest first. Returns undefined if a replay is expensive and the folder has more than `maxKeys`. */
 async function readEntries(
   source: PageSource,
   folder: string,
   span: RevisionSpan,
+  selected: ReadonlySet<number>,
   signal: AbortSignal,
   maxKeys?: number,
-): Promise<HistoryEntry[] | null> {
+): Promise<HistoryEntry[] | undefined> {
   const filter = readableUnder(keyOf(folder));
   const entries: HistoryEntry[] = [];
   const after = Math.max(1, span.after);
@@ -154,8 +153,8 @@ async function readEntries(
       scale = nextNetScale(scale);
       return net;
     });
-    if (page === null) return null;
-    entries.push(...page.entries);
+    if (page === null) return undefined;
+    entries.push(...page.entries.filter(({ revision }) => !selected.has(revision)));
     ({ after: upTo, compactedAt } = page);
   }
   return entries;

@@ -124,6 +124,23 @@ describe('the revert of a selection', () => {
     expect(check).toMatchObject({ total: 30, restores: 29, skipped: 1, deletes: 0 });
   });
 
+  it('reads the keys of a script that overwrote each of them together, also beside other writes', async () => {
+    expectToCross('history: changes in many revisions');
+    const store = new Store();
+    const keys = Array.from({ length: 500 }, (_, i) => `/items/${i}`);
+    for (const key of keys) store.write({ [key]: 'good' });
+    const revisions = keys.map((key, i) => {
+      if (i === 70) store.write({ [key]: 'edited' });
+      if (i === 80) for (const value of [null, 'created again']) store.write({ [key]: value });
+      return store.write({ [key]: 'bad' });
+    });
+    store.write({ '/items/90': 'later' });
+    const { values } = await store.revert(store.select(revisions, () => true));
+    expect(values).toEqual(store.revertOneByOne(revisions));
+    expect(values).toMatchObject({ '/items/70': 'edited', '/items/80': 'created again' });
+    expect(store.requests.length).toBeLessThan(keys.length / 5);
+  });
+
   it('counts a key whose older change stays below an unselected one', async () => {
     const store = new Store();
     const revisions = ['a', 'b', 'theirs', 'c'].map((value) => store.write({ '/k': value }));

@@ -204,9 +204,10 @@ async function* revertKeys(
   let current: [KeyRevert, KeyRevert] | undefined;
   for (let first = 0; first < changes.length; first += LOOKUP_KEYS) {
     const some = changes.slice(first, first + LOOKUP_KEYS);
+    const present = readAt(lookup, some, revert.checkedAt, revert.revision, signal);
     const [versions, presents] = await Promise.all([
-      readVersions(lookup, some, signal),
-      readAt(lookup, some, revert.checkedAt, revert.revision, signal),
+      readVersions(lookup, some, signal, present),
+      present,
     ]);
     // The lease that a key has at present is alive, so it needs no request.
     const toCheck = versions.map(({ before }, i) =>

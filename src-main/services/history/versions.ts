@@ -1,4 +1,5 @@
 /** Reads the versions of many keys before and after their changes. */
+import { crosses } from '#base/threshold.ts';
 import type { KeyChange } from '#contract/history/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { KeyLookup } from '../keys/key-lookup.ts';
@@ -8,6 +9,8 @@ import { isCompacted, previousUnknown, requirePrevious } from './entry.ts';
 /** Limits the values in memory. */
 export const LOOKUP_KEYS = 128;
 const CONCURRENT_REVISIONS = 64;
+/** Fewer revisions are read in one round trip, so a shared read would save no time. */
+const MIN_SHARED_REVISIONS = 16;
 
 export interface ChangedKey extends Pick<KeyChange, 'key' | 'revision'> {
   kind?: KeyChange['kind'];
@@ -21,14 +24,23 @@ export interface Versions extends Record<'before' | 'after', KeyValue | null> {
   revision: number;
 }
 
-/** Returns the versions of each change. The keys of one revision share their requests. Throws Compacted. */
+/**
+ * Returns the versions of each change. The keys of one revision share their requests. `later` has the key of each change
+ * at a later revision, if the caller reads that anyway. Throws Compacted.
+ */
 export async function readVersions(
   lookup: KeyLookup,
   changes: readonly ChangedKey[],
   signal?: AbortSignal,
+  later?: Promise<readonly (KeyValue | null)[]>,
 ): Promise<Versions[]> {
-  const found = new Map<ChangedKey, Versions>();
-  const groups = [...Map.groupBy(changes, ({ revision }) => revision)];
+  const hasMany = new Set(changes.map(({ revision }) => revision)).size >= MIN_SHARED_REVISIONS;
+  const found =
+    later !== undefined && crosses('history: changes in many revisions', hasMany)
+      ? await readSingleWrites(lookup, changes, await later, signal)
+      : new Map<ChangedKey, Versions>();
+  const unread = changes.filter((change) => !found.has(change));
+  const groups = [...Map.groupBy(unread, ({ revision }) => revision)];
   await inParallel(groups, CONCURRENT_REVISIONS, async ([last, some]) => {
     const first = some[0]?.firstRevision ?? last;
     const areDeleted = some.every(({ kind }) => kind === 'deleted');
@@ -45,6 +57,35 @@ export async function readVersions(
     }
   });
   return changes.flatMap((change) => found.get(change) ?? []);
+}
+
+/**
+ * A script that overwrites each key in its own revision would cost two requests per key. This reads all keys before the
+ * oldest change instead, and returns the changes whose version numbers prove that no other write lies between.
+ */
+async function readSingleWrites(
+  lookup: KeyLookup,
+  changes: readonly ChangedKey[],
+  later: readonly (KeyValue | null)[],
+  signal?: AbortSignal,
+): Promise<Map<ChangedKey, Versions>> {
+  const found = new Map<ChangedKey, Versions>();
+  const writes = changes.flatMap((change, i) => {
+    const after = later[i];
+    const isLastWrite = after?.modRevision === change.revision && after.version > 1;
+    return isLastWrite && change.firstRevision === undefined ? { change, after } : [];
+  });
+  const oldest = Math.min(...writes.map(({ change }) => change.revision));
+  const keys = writes.map(({ change }) => change);
+  const earlier = await readAt(lookup, keys, oldest - 1, oldest, signal);
+  for (const [i, { change, after }] of writes.entries()) {
+    const before = earlier[i];
+    if (before?.createRevision !== after.createRevision) continue;
+    if (before.version + 1 === after.version) {
+      found.set(change, { before, after, revision: change.revision });
+    }
+  }
+  return found;
 }
 
 /** The error of a compaction names the `changed` revision. */

@@ -10,7 +10,7 @@ import { ifExpensive } from './replay.ts';
 const MAX_TIMES = 1_000;
 export const MAX_PAGE_ENTRIES = 1_000;
 /** Limits the memory that a page of net changes needs. */
-export const MAX_NET_SCALE = 64;
+export const MAX_NET_SCALE = 32;
 export const MAX_CHANGES_NAMED = 50;
 export const MAX_SUMMARIES = 40;
 export const MAX_MATCHED_CHANGES = 1_000;

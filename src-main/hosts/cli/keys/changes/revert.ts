@@ -1,4 +1,5 @@
 /** Implements `raftdeck keys revert`. */
+import { setFlagsFromString } from 'node:v8';
 import { equalBytes } from '#base/bytes.ts';
 import { settlesWithin } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
@@ -61,6 +62,8 @@ export async function revertChanges(
   flags: RevertFlags,
   output: Output,
 ): Promise<number> {
+  // The largest selection needs about 200 MB, and by default V8 lets a busy heap grow to four times that.
+  setFlagsFromString('--heap-growing-percent=50');
   const overwrites = (flags.overwrite ?? []).map((word) => parseArgument(word, flags));
   const { spans, lines } = await readRevisions(args);
   const query = queryOf(flags.prefix, spans, flags);
@@ -89,6 +92,8 @@ export async function revertChanges(
     const skipsTerminating = kubernetes !== null;
     const input = { ...inputOf(target, selection, flags), overwrites, skipsTerminating };
     const otherChanges = describeOtherChanges(target, selection, flags, lines.size > 0);
+    // The selection has replaced the lines, which are as large.
+    lines.clear();
     const found = await readPreview(target, input, otherChanges, flags, output);
     const preview: Preview = { ...found, selection, isChosenByText };
     if (flags.dryRun) return printDryRun(preview, flags, output);

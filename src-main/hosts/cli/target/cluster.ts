@@ -158,8 +158,10 @@ async function inDataFolder<T>(
         return onSaved(cluster, client, isOwn, command);
       };
       if (addresses === null) return use(await named(client, command));
-      const match = await clusterAt(addresses, client);
-      if (defaultCluster(flags) !== undefined) requireMatch(await named(client, command), match);
+      const byDefault =
+        defaultCluster(flags) === undefined ? undefined : await named(client, command);
+      const match = await clusterAt(addresses, client, byDefault);
+      if (byDefault !== undefined) requireMatch(byDefault, match);
       if (match?.isExact) return use(match.cluster);
       // The addresses may still lead to the saved cluster, so its protections apply. Its credentials are not sent.
       return () => atAddresses(addresses, match?.cluster, command);

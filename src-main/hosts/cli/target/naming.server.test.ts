@@ -109,6 +109,10 @@ describe.runIf(hasEtcd)('cluster selection', () => {
     expect(await put(['--endpoints', near.address], env)).toBe('near');
     expect(await put([], { RAFTDECK_CLUSTER: 'gone' })).toMatch(/^2 .*RAFTDECK_CLUSTER names gone/);
     expect(await put([], { RAFTDECK_CLUSTER: '' })).toMatch(/^2 .*there are 2 clusters/);
+    await save('far as another user', [far.address]);
+    expect(await put([], { ...env, ETCDCTL_ENDPOINTS: far.address })).toBe('far');
+    const { stderr } = await raftdeck(dir, ['keys', 'diff', '/k/', '--to-cluster', 'near'], env);
+    expect(stderr).toMatch(/only in far, \d+ only in near/);
   });
 
   it('uses RAFTDECK_CLUSTER in clusters status and in a scheduled backup', async () => {

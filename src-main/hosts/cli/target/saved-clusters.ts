@@ -51,10 +51,11 @@ export interface AddressMatch {
   isExact: boolean;
 }
 
-/** Returns the saved cluster at these addresses, or null. Throws UsageError if there are several. */
+/** Returns the saved cluster at these addresses, or null. Throws UsageError if there are several, none of them `preferred`. */
 export async function clusterAt(
   { endpoints, schemeless }: Addresses,
   client: ContractClient,
+  preferred?: ClusterSummary,
 ): Promise<AddressMatch | null> {
   const isGiven = (url: string) => endpoints.some((given) => isSameSocket(url, given));
   const matches: AddressMatch[] = [];
@@ -72,6 +73,8 @@ export async function clusterAt(
     matches.push({ cluster, isExact: endpoints.every(isOwn) });
   }
   if (matches.length <= 1) return matches[0] ?? null;
+  const named = matches.find(({ cluster }) => cluster.id === preferred?.id);
+  if (named !== undefined) return named;
   const names = matches.map(({ cluster }) => title(cluster)).join(', ');
   throw new UsageError(
     `the addresses match ${matches.length} saved clusters: ${names}`,

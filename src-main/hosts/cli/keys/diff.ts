@@ -263,7 +263,8 @@ function sideNames(
 }
 
 function sourceName({ target }: Source, snapshot: string | undefined): string {
-  return shownName(snapshot ?? target.route?.cluster ?? target.byAddress ?? target.clusterId);
+  const { byAddress, route, clusterId } = target;
+  return shownName(snapshot ?? byAddress ?? route?.protectedAs?.name ?? clusterId);
 }
 
 function summaryOf(

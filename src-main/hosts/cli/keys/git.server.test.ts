@@ -114,6 +114,13 @@ describe.runIf(hasEtcd)('a prefix that is kept in a file', () => {
     expect((await keys('list /to/')).stdout).toBe('/to/a\n/to/spared\n');
   });
 
+  it('warns if --prefix also matches the keys of another folder', async () => {
+    for (const key of ['/web/a', '/web2/a']) ctl('put', key, 'one');
+    const line = `import ${fileWith('web.yaml', '/web/a: one\n')} --delete --dry-run --prefix`;
+    expect((await keys(`${line} /web`)).stderr).toContain('--prefix /web also matches /web2/a');
+    expect((await keys(`${line} /web/`)).stderr).not.toContain('Warning');
+  });
+
   describe('is not changed', () => {
     beforeAll(() => {
       for (const key of ['/part/own/a', '/part/theirs', '/partner/a']) ctl('put', key, 'one');

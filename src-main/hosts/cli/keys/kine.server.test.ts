@@ -178,7 +178,7 @@ describe.skipIf(!isAvailable)('kine on SQLite', inFull, () => {
     try {
       const to = ['--to-endpoints', member.address];
       expect((await keys('diff', ...to)).code).toBe(1);
-      await lines('copy', '--all', ...to);
+      await lines('copy', '--all', '--include-leased', ...to);
       expect(allByEtcdctl(member.address)).toEqual(expected);
       await lines('diff', ...to);
       const mixed = await run(`${kine.url},${member.address}`, 'keys', 'list');

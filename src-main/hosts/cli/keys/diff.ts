@@ -125,11 +125,11 @@ async function diffFile(
     throw new UsageError('a file is compared with only one cluster', hint);
   }
   const { withFileRows } = await import('./file-rows.ts');
-  return withFileRows({ ...flags, file, prefix }, output, (scan) =>
+  return withFileRows({ ...flags, file, prefix }, output, (scanFile) =>
     withOnlyCluster(flags, output, async (target) => {
       const source = secondSource(target, to, flags);
       const comparison = {
-        left: { ...scan, revision: null },
+        left: { ...(await scanFile()), revision: null },
         right: openSide(source, await locate(source)),
         isSameStore: false,
         names: {

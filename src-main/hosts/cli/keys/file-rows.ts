@@ -15,11 +15,14 @@ import { type FileFlags, invalidFile, reportReading, unreadable } from './file-r
 
 type FileScan = Scan<CompareRows['rows'][number]>;
 
-/** Parses a file, or standard input for "-", and runs `work` on its keys with the prefix. Throws if it has errors. */
+/**
+ * Parses a file, or standard input for "-", while `work` connects. Its `scanFile` returns the keys with the prefix, and
+ * throws if the file has errors.
+ */
 export function withFileRows<T>(
   { file, prefix, format, encoding }: FileFlags & { file: string; prefix: Uint8Array },
   output: Output,
-  work: (scan: FileScan) => Promise<T>,
+  work: (scanFile: () => Promise<FileScan>) => Promise<T>,
 ): Promise<T> {
   return inTemporaryFolder(async (folder) => {
     const [from, to] = [join(folder, 'file'), join(folder, 'keys')];
@@ -35,12 +38,12 @@ export function withFileRows<T>(
       encoding,
       prefix: new Uint8Array(),
     };
-    const read = await readInThread(job, new AbortController().signal, () => {});
-    reportReading(read, 'compared', output);
-    if (read.faultCount > 0) throw invalidFile(read, 'nothing was compared; correct the file');
+    const unneeded = new AbortController();
+    const reading = readInThread(job, unneeded.signal, () => {});
+    const settled = Promise.allSettled([reading]);
     let outside = 0;
-    async function* pages(): FileScan['pages'] {
-      let remaining = read.count;
+    async function* pages(count: number): FileScan['pages'] {
+      let remaining = count;
       for await (const entries of readSorted(to)) {
         const rows = entries
           .filter(({ key }) => startsWith(key, prefix))
@@ -55,7 +58,16 @@ export function withFileRows<T>(
         remaining -= entries.length;
       }
     }
-    const result = await work({ prefix, pages: pages() });
+    async function scanFile(): Promise<FileScan> {
+      const read = await reading;
+      reportReading(read, 'compared', output);
+      if (read.faultCount > 0) throw invalidFile(read, 'nothing was compared; correct the file');
+      return { prefix, pages: pages(read.count) };
+    }
+    const result = await work(scanFile).finally(() => {
+      unneeded.abort();
+      return settled;
+    });
     if (outside > 0) output.err(`Skipped ${countKeys(outside)} of the file outside the prefix.\n`);
     return result;
   });

@@ -153,6 +153,7 @@ test('the README quotes the published times of Raftdeck and etcdctl', () => {
     head: ['job', 'Raftdeck', 'etcdctl'],
     rows: [
       quoted('get one key', 'commands'),
+      quoted('get one key, saved cluster', 'commands'),
       quoted('list 100,000 keys', 'commands'),
       quoted('export 100,000 keys', 'remote-jobs'),
       quoted('delete 10,000 keys', 'remote-jobs'),

@@ -124,7 +124,8 @@ test("a command's second ratio leaves out the start of an empty Node", () => {
   const { rows } = tabulateCommands(
     resultsOf({ raftdeck: [5], [EMPTY_NODE]: [1], [ETCDCTL]: [2] }),
   );
-  expect(rows.slice(0, 2).map((row) => row.slice(4))).toEqual([
+  const ratiosOf = (title: string) => rows.find(([first]) => first === title)?.slice(4);
+  expect(['get one key', 'export them'].map(ratiosOf)).toEqual([
     ['5.00x', '', ''],
     ['', '2.50x', '2.00x'],
   ]);

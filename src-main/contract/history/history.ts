@@ -10,7 +10,7 @@ import { ifExpensive } from './replay.ts';
 const MAX_TIMES = 1_000;
 export const MAX_PAGE_ENTRIES = 1_000;
 /** Limits the memory that a page of net changes needs. */
-export const MAX_NET_SCALE = 32;
+export const MAX_NET_RUN = 12_800;
 export const MAX_CHANGES_NAMED = 50;
 export const MAX_SUMMARIES = 40;
 export const MAX_MATCHED_CHANGES = 1_000;
@@ -137,8 +137,11 @@ export const HISTORY_CALLS = {
       upTo: revision,
       /** The `upTo` of the first page. Keys that were written again by then are not listed again. */
       listedAt: revision.optional(),
-      /** Multiplies the size of the page. See `nextNetScale`. */
-      scale: z.number().int().min(1).max(MAX_NET_SCALE).optional(),
+      /**
+       * A full page continues up to this many entries if it has no gap, so that each of its revisions lists one key.
+       * Every page counts and sorts all keys, which makes small pages expensive for a caller that reads them all.
+       */
+      maxRun: z.number().int().min(1).max(MAX_NET_RUN).optional(),
       namesAll,
       compactedAt: revision.default(0),
     }),

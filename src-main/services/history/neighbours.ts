@@ -1,10 +1,10 @@
 /** Reads the unselected changes around a selection, whatever the caller's filter and search leave out. */
 import { CodedError } from '#base/errors.ts';
-import { nextNetScale } from '#common/changes/net-scale.ts';
 import { gapsOf, MAX_PAUSE, MIN_RUN_ENTRIES, PACE_FACTOR } from '#common/changes/run-rules.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import {
   type HistoryEntry,
+  MAX_NET_RUN,
   MAX_PAGE_ENTRIES,
   type Neighbour,
   type RevisionSpan,
@@ -136,7 +136,6 @@ async function readEntries(
   const filter = readableUnder(keyOf(folder));
   const entries: HistoryEntry[] = [];
   const after = Math.max(1, span.after);
-  let scale = 1;
   for (let upTo = span.upTo, compactedAt = 0; upTo > Math.max(after, compactedAt);) {
     const input = { clusterId: '', filter, after, upTo, compactedAt };
     const policy = { refuses: true, stopsIfCut: true };
@@ -149,9 +148,7 @@ async function readEntries(
       if (!(error instanceof CodedError && error.code === 'Expensive')) throw error;
       const listing = new KeyListing(source.etcd, await listedRanges(source, filter), signal);
       if (maxKeys && (await listing.count(rangeOfFilter(filter), 0)) > maxKeys) return null;
-      const net = await readNetPage(source, { ...input, scale }, signal);
-      scale = nextNetScale(scale);
-      return net;
+      return readNetPage(source, { ...input, maxRun: MAX_NET_RUN }, signal);
     });
     if (page === null) return undefined;
     entries.push(...page.entries.filter(({ revision }) => !selected.has(revision)));

@@ -75,6 +75,7 @@ async function readSingleWrites(
     const isLastWrite = after?.modRevision === change.revision && after.version > 1;
     return isLastWrite && change.firstRevision === undefined ? { change, after } : [];
   });
+  if (writes.length === 0) return found;
   const oldest = Math.min(...writes.map(({ change }) => change.revision));
   const keys = writes.map(({ change }) => change);
   const earlier = await readAt(lookup, keys, oldest - 1, oldest, signal);

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { expectToCross } from '#base/testing/thresholds.ts';
-import type { HistoryFilter, HistoryPage } from '#contract/history/history.ts';
+import { type HistoryFilter, type HistoryPage, MAX_NET_RUN } from '#contract/history/history.ts';
 import { deleteOp, Machine, putOp, txnRequest } from '#node/apply/testing/machine.ts';
 import { MemoryStore } from '#node/apply/testing/memory-store.ts';
 import { findChangedKeys } from '../changed-keys.ts';
@@ -235,18 +235,72 @@ describe('net changes', () => {
     expect(revisionsOf('/beat/0')).toHaveLength(1);
   });
 
-  it('give the same writes and deletions in one larger page as in several', async () => {
-    const store = new Store();
-    store.fill('/old/', 2 * NET_PAGE_DELETIONS);
-    store.compact();
-    for (let i = 0; i < 2 * NET_PAGE_DELETIONS; i++) {
-      store.delete(`/old/${String(i).padStart(5, '0')}`);
-      store.put(`/new/${i}`);
-    }
-    const small = await store.allPages();
-    const large = await store.allPages({ scale: 4 });
-    expect([small.length, large.length]).toEqual([3, 1]);
-    expect(large.flatMap(rows)).toEqual(small.flatMap(rows));
+  describe('for a caller that reads all pages', () => {
+    const long = { maxRun: MAX_NET_RUN };
+    const deletionsOf = (pages: HistoryPage[]) =>
+      pages.flatMap(rows).flatMap(([revision, kind]) => (kind === 'deleted' ? [revision] : []));
+
+    it('have one page for a run of writes or deletions, with the rows of the small pages', async () => {
+      const store = new Store();
+      store.fill('/old/', 1_500);
+      store.compact();
+      store.fill('/a/', 1_500);
+      for (let i = 0; i < 1_500; i++) store.delete(`/old/${String(i).padStart(5, '0')}`);
+      const [small, large] = [await store.allPages(), await store.allPages(long)];
+      expect(large.flatMap(rows)).toEqual(small.flatMap(rows));
+      expect(large.map(({ entries }) => entries.length)).toEqual([1_900, 1_100]);
+    });
+
+    it.each([
+      ['its limit', { maxRun: 600 }, 600],
+      ['the usual size in a search', { ...long, search: { words: ['/a/'] } }, NET_PAGE_WRITES],
+      ['a gap', long, 700],
+    ])('end a page at %s', async (_, input, length) => {
+      const store = new Store();
+      store.fill('/a/old', 500);
+      store.put('/heartbeat');
+      store.fill('/a/new', 700);
+      const page = await store.page({ ...input, filter: filterOf('/a/') });
+      expect([page.entries.length, page.after]).toEqual([length, store.revision - length]);
+    });
+
+    it.each([
+      ['on their own', false],
+      ['in transactions with a lasting write', true],
+    ])('find short-lived keys that were created and deleted %s', async (_, isInTxn) => {
+      const store = new Store();
+      for (let i = 0; i < 6_000; i++) {
+        const job = [
+          ...(i % 500 === 0 ? [putOp({ key: `/job/${i}`, value: 'v' })] : []),
+          ...(i % 500 === 100 ? [deleteOp({ key: `/job/${i - 600}` })] : []),
+        ];
+        const put = putOp({ key: `/a/${i}`, value: 'v' });
+        for (const success of isInTxn ? [[put, ...job]] : [[put], job]) {
+          store.machine.do('txn', txnRequest({ success }));
+        }
+      }
+      const pages = await store.allPages(long);
+      const deleted = pages.flatMap((page) => page.entries).filter((one) => one.counts.deleted > 0);
+      expect(deleted).toHaveLength(11);
+    });
+
+    it('find the short-lived keys before a run of deletions', async () => {
+      const store = new Store();
+      store.fill('/a/old', 3_000);
+      store.compact();
+      const pause = (revisions: number) => {
+        for (let i = 0; i < revisions; i++) store.put('/heartbeat');
+      };
+      pause(10_000);
+      store.put('/a/job');
+      pause(3_000);
+      const deletedAt = store.delete('/a/job');
+      pause(1_500);
+      for (let i = 0; i < 3_000; i++) store.delete(`/a/old${String(i).padStart(5, '0')}`);
+      const filter = filterOf('/a/');
+      expect(deletionsOf(await store.allPages({ filter }))).toContain(deletedAt);
+      expect(deletionsOf(await store.allPages({ ...long, filter }))).toContain(deletedAt);
+    });
   });
 
   it('list all keys only once for all pages and the selected revision', async () => {

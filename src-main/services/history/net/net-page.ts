@@ -60,7 +60,7 @@ export async function readNetPage(
 async function readPage(
   source: NetSource,
   listing: KeyListing,
-  { filter, search = { words: [] }, scale = 1, ...wanted }: NetInput,
+  { filter, search = { words: [] }, ...wanted }: NetInput,
   bounds: HistoryBounds,
   signal: AbortSignal,
 ): Promise<HistoryPage> {
@@ -69,20 +69,22 @@ async function readPage(
   const page = { ...bounds, after: oldest, upTo, entries: [], isConfirmed: true };
   if (oldest === upTo) return page;
   const { clock } = source.times;
-  const [maxWrites, maxDeletions] = [scale * NET_PAGE_WRITES, scale * NET_PAGE_DELETIONS];
+  // A page searches a fixed number of values, so a longer one would leave more of them unsearched.
+  const maxRun = search.words.length > 0 ? 0 : (wanted.maxRun ?? 0);
   const changeFilter = await source.values.createFilter(search);
   const range = rangeOfFilter(filter);
   const listedAt = Math.min(Math.max(wanted.listedAt ?? upTo, upTo), bounds.newest);
   const listed = await source.lists.list(listing, range, listedAt);
   let revisions = groupWrites(filter.onlyDeletions ? [] : listed, page);
-  let after = findPageStart(revisions, changeFilter, maxWrites) ?? oldest;
+  const runStart = (): number => findRunStart(revisions, upTo, maxRun);
+  let after = Math.min(findPageStart(revisions, changeFilter) ?? oldest, runStart());
   let ofBusyKeys = new Set<number>();
   if (!filter.onlyDeletions) {
     const { rare, busy } = await divideRewrittenKeys(listing, listed, oldest, changeFilter);
     ofBusyKeys = new Set(busy.map(({ modRevision }) => modRevision));
     const earlier = await readEarlierVersions(listing, rare, { after, upTo });
     revisions = groupWrites([...listed, ...earlier], { after, upTo });
-    after = findPageStart(revisions, changeFilter, maxWrites) ?? after;
+    after = Math.min(findPageStart(revisions, changeFilter) ?? after, runStart());
   }
 
   const kept = listed.filter(({ createRevision }) => createRevision <= upTo);
@@ -93,6 +95,7 @@ async function readPage(
     after,
     upTo,
     remaining: [...kept, ...deletedSince].sort(byName),
+    samples: sampleRun({ after: runStart(), upTo }),
     select: (keys) => {
       const results = keys.map(({ name }) => changeFilter.testKey(keyOf(name)));
       const undecided = results.filter((result) => result === null).length;
@@ -104,19 +107,23 @@ async function readPage(
   });
   const deadlineMs = clock.nowMs() + DELETIONS_TIMEOUT_MS;
   let matches = 0;
+  let fullAt = 0;
   for await (const batch of deletions) {
     let reached = upTo;
     for (const { revision, keys, count } of batch) {
       const written = revisions.get(revision)?.written ?? [];
       revisions.set(revision, { revision, written, deleted: keys, deletedCount: count });
       reached = revision - 1;
-      if (hasMatchingKey(keys, changeFilter)) matches += 1;
-      if (matches === maxDeletions) break;
+      if (!hasMatchingKey(keys, changeFilter)) continue;
+      matches += 1;
+      if (matches === NET_PAGE_DELETIONS) fullAt = reached;
     }
-    if (matches < maxDeletions && clock.nowMs() < deadlineMs) continue;
+    const isFull = fullAt > 0 && runStart() > reached;
+    if (!isFull && clock.nowMs() < deadlineMs) continue;
     after = reached;
     break;
   }
+  after = Math.max(after, Math.min(fullAt, runStart()));
   const covered = newestFirst(revisions).filter(({ revision }) => revision > after);
   const maxNamed = wanted.namesAll ? MAX_NAMED_CHANGES : undefined;
   const found = await searchRevisions(source.etcd, covered, changeFilter, signal, maxNamed);
@@ -142,13 +149,34 @@ function groupWrites(keys: readonly ListedKey[], span: RevisionSpan): Map<number
 function findPageStart(
   revisions: ReadonlyMap<number, NetRevision>,
   filter: ChangeFilter,
-  maxWrites: number,
 ): number | undefined {
   let matches = 0;
   return newestFirst(revisions).find(({ written }) => {
     if (hasMatchingKey(written, filter)) matches += 1;
-    return matches > maxWrites;
+    return matches > NET_PAGE_WRITES;
   })?.revision;
+}
+
+/**
+ * Returns the newest revision that does not list exactly one key. A gap may be the creation or the deletion of a
+ * short-lived key, which only the dense samples of small pages would find.
+ */
+function findRunStart(
+  revisions: ReadonlyMap<number, NetRevision>,
+  upTo: number,
+  maxRun: number,
+): number {
+  for (let revision = upTo; revision > upTo - maxRun; revision--) {
+    const known = revisions.get(revision);
+    if (known === undefined || known.written.length + known.deletedCount > 1) return revision;
+  }
+  return upTo - maxRun;
+}
+
+/** A listed write may be a transaction that also created or deleted a short-lived key, so a run has some samples too. */
+function sampleRun({ after, upTo }: RevisionSpan): number[] {
+  const length = Math.floor((upTo - after) / NET_PAGE_WRITES);
+  return Array.from({ length }, (_, i) => upTo - (i + 1) * NET_PAGE_WRITES);
 }
 
 /** Only a revision with such a key counts towards the size of a page, so that a search passes over the others. */

@@ -35,6 +35,8 @@ interface DeletionQuery extends RevisionSpan {
   range: KeyRange;
   /** The keys of the range at `upTo`. */
   remaining: readonly ListedKey[];
+  /** Revisions to sample besides the usual ones. */
+  samples?: readonly number[];
   /** Returns those of a sample's deleted keys whose revisions are wanted. */
   select(keys: PlacedKey[]): PlacedKey[];
 }
@@ -42,11 +44,11 @@ interface DeletionQuery extends RevisionSpan {
 /** Yields the deletions in batches, newest first. */
 export async function* findNetDeletions(
   listing: KeyListing,
-  { range, remaining, select, ...span }: DeletionQuery,
+  { range, remaining, select, samples, ...span }: DeletionQuery,
 ): AsyncGenerator<NetDeletion[], undefined> {
   let known = remaining;
   let { upTo } = span;
-  for (const after of sampleRevisions(span, remaining)) {
+  for (const after of sampleRevisions(span, remaining, samples)) {
     const kept = known.filter(({ createRevision }) => createRevision <= after);
     const deleted = new Set(await listing.findOthers(range, after, kept));
     known = deleted.size === 0 ? kept : [...kept, ...deleted].sort(byName);
@@ -62,12 +64,13 @@ export async function* findNetDeletions(
 }
 
 /** Returns descending revisions that end with `after`, and are densest at both ends of the span. */
-export function sampleRevisions(
+function sampleRevisions(
   { after, upTo }: RevisionSpan,
   keys: readonly ListedKey[],
+  further: readonly number[] = [],
 ): number[] {
   const created = Float64Array.from(keys, ({ createRevision }) => createRevision).sort();
-  const samples = [after, created[Math.floor(CREATED_SHARE * created.length)] ?? after];
+  const samples = [after, created[Math.floor(CREATED_SHARE * created.length)] ?? after, ...further];
   // A short span is read to find the start of a run of deletions, whose keys may have been created just before.
   if (upTo - after <= FIRST_STEP) {
     for (let step = 1; step < upTo - after; step *= 4) samples.push(upTo - step);

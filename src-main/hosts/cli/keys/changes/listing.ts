@@ -1,12 +1,12 @@
 /** Lists the changes that a query selects. `keys changes` prints them, and `keys revert` reverts them. */
 import { CodedError } from '#base/errors.ts';
 import { firstIndex } from '#base/first-index.ts';
-import { nextNetScale } from '#common/changes/net-scale.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import {
   type HistoryEntry,
   type HistoryPage,
+  MAX_NET_RUN,
   MAX_PAGE_ENTRIES,
   type RevisionSpan,
 } from '#contract/history/history.ts';
@@ -122,10 +122,9 @@ export class ChangeListing {
   }
 
   /** Yields the pages newest first. `limit` only makes them smaller. */
-  async *pages(limit = MAX_PAGE_ENTRIES): AsyncGenerator<ListedPage> {
-    const pageLimit = Math.min(limit, MAX_PAGE_ENTRIES);
+  async *pages(limit = MAX_NET_RUN): AsyncGenerator<ListedPage> {
     try {
-      for (const group of joinClose(this.spans).reverse()) yield* this.#readGroup(group, pageLimit);
+      for (const group of joinClose(this.spans).reverse()) yield* this.#readGroup(group, limit);
     } catch (error) {
       await rethrow(error, this.#target, this.query);
     }
@@ -135,13 +134,10 @@ export class ChangeListing {
   async *#readGroup(group: RevisionSpan, limit: number): AsyncGenerator<ListedPage> {
     const { after } = group;
     let listedAt: number | undefined;
-    let scale = 1;
     for (let { upTo } = group; upTo > Math.max(after, this.#bounds.compactedAt);) {
       const replayed = listedAt === undefined ? await this.#replay({ after, upTo }, limit) : null;
       if (replayed === null) listedAt ??= upTo;
-      const page = replayed ?? (await this.#readNet({ after, upTo }, listedAt, scale));
-      // A page searches a fixed number of values, so a larger one would leave more of them unsearched.
-      if (replayed === null && this.query.words.length === 0) scale = nextNetScale(scale);
+      const page = replayed ?? (await this.#readNet({ after, upTo }, listedAt, limit));
       const missed = replayed === null ? await this.#readMissed(page) : [];
       const pages = [page, ...missed];
       const entries = pages.flatMap((one) => one.entries).filter((one) => this.#spanOf(one));
@@ -163,7 +159,7 @@ export class ChangeListing {
 
   /** Returns null if the replay is expensive, unless the user has requested it. */
   async #replay(span: RevisionSpan, limit: number): Promise<HistoryPage | null> {
-    const rules = { limit, mayEndEarly: true };
+    const rules = { limit: Math.min(limit, MAX_PAGE_ENTRIES), mayEndEarly: true };
     const ifExpensive = this.#hasAgreedToReplay ? 'once' : 'refuse';
     try {
       const input = { ...this.#input, ...span, ...rules, ifExpensive } as const;
@@ -177,8 +173,8 @@ export class ChangeListing {
     }
   }
 
-  async #readNet(span: RevisionSpan, listedAt = span.upTo, scale = 1): Promise<HistoryPage> {
-    const input = { ...this.#input, ...span, listedAt, scale };
+  async #readNet(span: RevisionSpan, listedAt = span.upTo, limit = 1): Promise<HistoryPage> {
+    const input = { ...this.#input, ...span, listedAt, maxRun: Math.min(limit, MAX_NET_RUN) };
     return this.#note(await this.#target.client.call('history.netPage', input));
   }
 

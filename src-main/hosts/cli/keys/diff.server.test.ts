@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
@@ -110,6 +111,12 @@ describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
     expect(await diff('--endpoints', plain.address, ...target())).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('only one cluster'),
+    });
+    writeFileSync(file, Array.from({ length: 20_000 }, (_, i) => `key${i}: one\n`).join(''));
+    expect(await diff('--endpoints', await closedEndpoint())).toMatchObject({
+      code: 2,
+      stdout: '',
+      stderr: expect.stringContaining('refused'),
     });
     writeFileSync(file, 'a: one\nb: [\n');
     expect(await diff('--endpoints', plain.address)).toMatchObject({ code: 2, stdout: '' });

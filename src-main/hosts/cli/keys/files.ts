@@ -121,12 +121,6 @@ async function importStaged(
   warnOfTerminating(check, output);
   checkJoin({ from: new Uint8Array(), to: prefix }, results, flags, output);
   const extra = deletion && requireExtraKeys(check, deletion, flags);
-  if (extra?.sibling) {
-    const [folder, key] = [extra.prefix, extra.sibling].map((one) => formatBytes(one, flags));
-    output.err(
-      `Warning: --prefix ${folder} also matches ${key}, because it does not end with a separator.\n`,
-    );
-  }
   if (extra?.leased)
     output.err(`Kept ${countKeys(extra.leased)} with a lease that the file lacks.\n`);
   if (flags.dryRun === true) {

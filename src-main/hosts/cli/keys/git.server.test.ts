@@ -114,11 +114,14 @@ describe.runIf(hasEtcd)('a prefix that is kept in a file', () => {
     expect((await keys('list /to/')).stdout).toBe('/to/a\n/to/spared\n');
   });
 
-  it('warns if --prefix also matches the keys of another folder', async () => {
-    for (const key of ['/web/a', '/web2/a']) ctl('put', key, 'one');
-    const line = `import ${fileWith('web.yaml', '/web/a: one\n')} --delete --dry-run --prefix`;
-    expect((await keys(`${line} /web`)).stderr).toContain('--prefix /web also matches /web2/a');
-    expect((await keys(`${line} /web/`)).stderr).not.toContain('Warning');
+  it.each([
+    ['a folder without its slash', '/web', '/web/a', '/web/b'],
+    ['the start of names without a separator', 'flag', 'flag1', 'flag2'],
+  ])('accepts %s as the prefix', async (_, prefix, kept, extra) => {
+    for (const key of [kept, extra]) ctl('put', key, 'one');
+    const file = fileWith('flat.yaml', `${kept}: one\n`);
+    expect((await keys(`import ${file} --delete --prefix ${prefix} --yes`)).code).toBe(0);
+    expect(ctl('get', prefix, '--prefix', '--keys-only').trim()).toBe(kept);
   });
 
   describe('is not changed', () => {
@@ -131,6 +134,14 @@ describe.runIf(hasEtcd)('a prefix that is kept in a file', () => {
       ['without a prefix', VALID, '--delete', 2, 'needs a prefix'],
       ['with an empty prefix', VALID, '--delete --to /part/ --prefix=', 2, 'needs a prefix'],
       ['if --to matches a sibling', '/own/a: two\n', '--delete --to /part', 2, '/partner/a'],
+      ['if --prefix matches a sibling', VALID, '--delete --prefix /part', 2, '/partner/a'],
+      [
+        'if the file also has the prefix',
+        `/part: x\n${VALID}`,
+        '--delete --prefix /part',
+        2,
+        '/partner/a',
+      ],
       ['by an empty file', '', '--delete --prefix /part/', 1, 'the file is empty'],
       ['by a file of other keys', 'a: two\n', '--delete --prefix /part/', 1, 'no key below'],
       [

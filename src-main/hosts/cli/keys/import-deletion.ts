@@ -36,10 +36,10 @@ export function requireExtraKeys(
   flags: DeletionFlags,
 ): ExtraKeys {
   const folder = formatBytes(prefix, flags);
-  if (extra?.sibling !== undefined && flags.prefix === undefined) {
+  if (extra?.sibling !== undefined) {
     throw new UsageError(
-      `--to ${folder} also matches ${formatBytes(extra.sibling, flags)}, so nothing was written`,
-      `name the keys that may be deleted in --prefix, such as ${folder}/`,
+      `the prefix ${folder} also matches ${formatBytes(extra.sibling, flags)}, so nothing was written or deleted`,
+      'name the keys that may be deleted in --prefix, and end it with a separator, such as a slash',
     );
   }
   if (extra !== undefined) return extra;

@@ -15,7 +15,7 @@ import { mapInParallel } from '../../shared/parallel.ts';
 /** A key that was written more often in the listed history is listed only once. */
 export const MAX_RARE_WRITES = 32;
 /** Each version costs a request, so all pages together have at most this many. */
-const MAX_VERSIONS = 2_000;
+export const MAX_VERSIONS = 2_000;
 const CONCURRENT_READS = 64;
 
 interface RewrittenKeys {
@@ -34,7 +34,8 @@ export async function divideRewrittenKeys(
 ): Promise<RewrittenKeys> {
   const rewritten = placeKeys(
     listed,
-    ({ version, modRevision }) => version > 1 && modRevision > oldest,
+    ({ version, createRevision, modRevision }) =>
+      modRevision > oldest && version - Number(createRevision <= oldest) > 1,
   );
   const shown = sortByInterest(rewritten, filter);
   const candidates = shown.slice(0, MAX_VERSIONS);

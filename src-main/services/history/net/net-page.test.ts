@@ -9,7 +9,7 @@ import { MemoryStore } from '#node/apply/testing/memory-store.ts';
 import { findChangedKeys } from '../changed-keys.ts';
 import { countOtherKeys } from '../other-keys.ts';
 import { type Deleted, MemoryHistory } from '../testing/memory-history.ts';
-import { MAX_RARE_WRITES } from './earlier-versions.ts';
+import { MAX_RARE_WRITES, MAX_VERSIONS } from './earlier-versions.ts';
 import { MIN_KEPT_KEYS } from './list-cache.ts';
 import { NET_PAGE_DELETIONS, NET_PAGE_WRITES, readNetPage } from './net-page.ts';
 import { MAX_SEARCHED_CHANGES } from './net-search.ts';
@@ -234,6 +234,21 @@ describe('net changes', () => {
     expect(revisionsOf('/config/timeout')).toEqual(versions);
     expect(revisionsOf('/beat/0')).toHaveLength(1);
   });
+
+  it.each([
+    [0, 'before', true],
+    [10, 'in', false],
+  ])(
+    'mark %i of many overwritten keys that were created %s the span',
+    async (marked, _, isBefore) => {
+      const store = new Store();
+      store.fill('/a/', MAX_VERSIONS + 10);
+      const after = isBefore ? store.revision : 0;
+      store.fill('/a/', MAX_VERSIONS + 10);
+      const { entries } = await store.page({ after });
+      expect(entries.filter(({ hidesEarlier }) => hidesEarlier)).toHaveLength(marked);
+    },
+  );
 
   describe('for a caller that reads all pages', () => {
     const long = { maxRun: MAX_NET_RUN };

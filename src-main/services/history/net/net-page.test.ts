@@ -299,6 +299,19 @@ describe('net changes', () => {
       expect(deleted).toHaveLength(11);
     });
 
+    it('find as many keys of a transactional queue as small pages', async () => {
+      const store = new Store();
+      for (let i = 0; i < 2_000; i++) {
+        const job = i % 10 === 0 ? [putOp({ key: `/job/${i}`, value: 'v' })] : [];
+        const done = i % 10 === 5 ? [deleteOp({ key: `/job/${i - 25}` })] : [];
+        const success = [putOp({ key: `/a/${i}`, value: 'v' }), ...job, ...done];
+        store.machine.do('txn', txnRequest({ success }));
+      }
+      const small = (await store.allPages()).flatMap((page) => page.entries);
+      expect(small.filter(({ counts }) => counts.deleted > 0).length).toBeGreaterThan(50);
+      expect((await store.allPages(long)).flatMap((page) => page.entries)).toEqual(small);
+    });
+
     it('find the short-lived keys before a run of deletions', async () => {
       const store = new Store();
       store.fill('/a/old', 3_000);

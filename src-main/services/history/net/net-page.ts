@@ -13,6 +13,7 @@ import {
   keyOf,
   type ListedKey,
   type ListingLimits,
+  type PlacedKey,
 } from '../../keys/revisions/key-listing.ts';
 import { findNetDeletions } from '../../keys/revisions/net-deletions.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
@@ -21,6 +22,7 @@ import type { HistorySource } from '../events.ts';
 import { listedRanges, rangeOfFilter } from '../listed-ranges.ts';
 import { divideRewrittenKeys, readEarlierVersions } from './earlier-versions.ts';
 import { MAX_SEARCHED_CHANGES, type NetRevision, searchRevisions } from './net-search.ts';
+import { findRunStart, sampleRun } from './runs.ts';
 
 /** A page takes many round trips, so it has more entries than a replayed one. */
 export const NET_PAGE_WRITES = 400;
@@ -60,10 +62,11 @@ export async function readNetPage(
 async function readPage(
   source: NetSource,
   listing: KeyListing,
-  { filter, search = { words: [] }, ...wanted }: NetInput,
+  input: NetInput,
   bounds: HistoryBounds,
   signal: AbortSignal,
 ): Promise<HistoryPage> {
+  const { filter, search = { words: [] }, ...wanted } = input;
   const upTo = Math.min(wanted.upTo, bounds.newest);
   const oldest = Math.min(upTo, Math.max(wanted.after, bounds.compactedAt, EMPTY_REVISION));
   const page = { ...bounds, after: oldest, upTo, entries: [], isConfirmed: true };
@@ -87,6 +90,7 @@ async function readPage(
     after = Math.min(findPageStart(revisions, changeFilter) ?? after, runStart());
   }
 
+  const isLongRun = upTo - after > NET_PAGE_WRITES && runStart() === after;
   const kept = listed.filter(({ createRevision }) => createRevision <= upTo);
   const deletedSince = listedAt === upTo ? [] : await listing.findOthers(range, upTo, kept);
   const undecidedKeys = { located: 0, skipped: 0 };
@@ -95,18 +99,12 @@ async function readPage(
     after,
     upTo,
     remaining: [...kept, ...deletedSince].sort(byName),
-    samples: sampleRun({ after: runStart(), upTo }),
-    select: (keys) => {
-      const results = keys.map(({ name }) => changeFilter.testKey(keyOf(name)));
-      const undecided = results.filter((result) => result === null).length;
-      // A search could not read so many values, and finding their revisions would only delay the keys that match.
-      const skipsUndecided = undecidedKeys.located + undecided > MAX_SEARCHED_CHANGES;
-      undecidedKeys[skipsUndecided ? 'skipped' : 'located'] += undecided;
-      return keys.filter((_, i) => results[i] ?? !skipsUndecided);
-    },
+    samples: sampleRun({ after: runStart(), upTo }, listed.length),
+    select: (keys) => selectDeleted(keys, changeFilter, undecidedKeys),
   });
   const deadlineMs = clock.nowMs() + DELETIONS_TIMEOUT_MS;
   let matches = 0;
+  // The start of a small page, once it has enough deletions.
   let fullAt = 0;
   for await (const batch of deletions) {
     let reached = upTo;
@@ -117,6 +115,10 @@ async function readPage(
       if (!hasMatchingKey(keys, changeFilter)) continue;
       matches += 1;
       if (matches === NET_PAGE_DELETIONS) fullAt = reached;
+    }
+    // The writes are in transactions that also delete keys, so the run may hide many short-lived ones.
+    if (isLongRun && runStart() > after) {
+      return readPage(source, listing, { ...input, maxRun: undefined }, bounds, signal);
     }
     const isFull = fullAt > 0 && runStart() > reached;
     if (!isFull && clock.nowMs() < deadlineMs) continue;
@@ -130,6 +132,20 @@ async function readPage(
   for (const entry of found.entries) if (ofBusyKeys.has(entry.revision)) entry.hidesEarlier = true;
   const unsearched = found.unsearched + undecidedKeys.skipped;
   return { ...page, after, entries: found.entries, ...(unsearched > 0 && { unsearched }) };
+}
+
+/** Returns the deleted keys that may match, and counts those that only their value can decide. */
+function selectDeleted(
+  keys: readonly PlacedKey[],
+  filter: ChangeFilter,
+  undecidedKeys: Record<'located' | 'skipped', number>,
+): PlacedKey[] {
+  const results = keys.map(({ name }) => filter.testKey(keyOf(name)));
+  const undecided = results.filter((result) => result === null).length;
+  // A search could not read so many values, and finding their revisions would only delay the keys that match.
+  const skipsUndecided = undecidedKeys.located + undecided > MAX_SEARCHED_CHANGES;
+  undecidedKeys[skipsUndecided ? 'skipped' : 'located'] += undecided;
+  return keys.filter((_, i) => results[i] ?? !skipsUndecided);
 }
 
 /** Groups the versions that were written in a span by their revision. */
@@ -155,28 +171,6 @@ function findPageStart(
     if (hasMatchingKey(written, filter)) matches += 1;
     return matches > NET_PAGE_WRITES;
   })?.revision;
-}
-
-/**
- * Returns the newest revision that does not list exactly one key. A gap may be the creation or the deletion of a
- * short-lived key, which only the dense samples of small pages would find.
- */
-function findRunStart(
-  revisions: ReadonlyMap<number, NetRevision>,
-  upTo: number,
-  maxRun: number,
-): number {
-  for (let revision = upTo; revision > upTo - maxRun; revision--) {
-    const known = revisions.get(revision);
-    if (known === undefined || known.written.length + known.deletedCount > 1) return revision;
-  }
-  return upTo - maxRun;
-}
-
-/** A listed write may be a transaction that also created or deleted a short-lived key, so a run has some samples too. */
-function sampleRun({ after, upTo }: RevisionSpan): number[] {
-  const length = Math.floor((upTo - after) / NET_PAGE_WRITES);
-  return Array.from({ length }, (_, i) => upTo - (i + 1) * NET_PAGE_WRITES);
 }
 
 /** Only a revision with such a key counts towards the size of a page, so that a search passes over the others. */

@@ -28,11 +28,19 @@ import { type PageSource, readPage } from './page.ts';
 
 /** The keys outside a filter are listed only up to this number, because the user has not asked for them. */
 export const MAX_OTHER_KEYS = 25_000;
+/** This many changes among the selected ones justify the warning, and counting the rest would read the selection again. */
+export const MAX_CHANGES_AMONG = 1_000;
+
+interface ReadLimits {
+  maxKeys?: number;
+  /** Stops the reading after a page. */
+  isEnough?: (entries: readonly HistoryEntry[]) => boolean;
+}
 
 type Reader = (
   folder: string,
   span: RevisionSpan,
-  maxKeys?: number,
+  limits?: ReadLimits,
 ) => Promise<HistoryEntry[] | undefined>;
 
 /** Revisions that name no key, such as those of an operation, have no neighbours. Throws Compacted. */
@@ -51,8 +59,8 @@ export async function findNeighbours(
   // The pace of a run is its longest gap that recurs. Fewer changes have none, because they may be far apart by chance.
   const [, pace = 1] = named.length < MIN_RUN_ENTRIES ? [] : gapsOf(named).sort((a, b) => b - a);
   const reach = Math.min(MAX_PAUSE, PACE_FACTOR * pace);
-  const read: Reader = (folder, span, maxKeys) =>
-    readEntries(source, folder, span, selected, signal, maxKeys);
+  const read: Reader = (folder, span, limits) =>
+    readEntries(source, folder, span, selected, signal, limits);
   const findAt = async (side: SelectionEnd['side'], { revision, keys }: SelectedRevision) => {
     const change = { key: keys[0] as Uint8Array, revision };
     const { before, after } = await readValues(source.etcd, change, signal);
@@ -66,12 +74,16 @@ export async function findNeighbours(
   };
   const [before, after] = await Promise.all([findAt('before', first), findAt('after', last)]);
   const among: HistoryEntry[] = [];
+  const isAlike = (entry: HistoryEntry) => kindOf(entry) === before.kind;
+  const isEnough = (found: readonly HistoryEntry[]) =>
+    [...among, ...withoutHeartbeats(found)].filter(isAlike).length >= MAX_CHANGES_AMONG;
   for (const part of shared === '' ? [] : splitAtGaps(named, reach)) {
     const span = { after: (part.at(-1)?.revision ?? 0) - 1, upTo: part[0].revision };
     if (span.upTo - span.after === part.length) continue;
-    among.push(...withoutHeartbeats((await read(shared, span)) ?? []));
+    among.push(...withoutHeartbeats((await read(shared, span, { isEnough })) ?? []));
+    if (isEnough([])) break;
   }
-  const alike = among.filter((one) => kindOf(one) === before.kind);
+  const alike = among.filter(isAlike);
   const isRun = alike.length === 0 && among.length >= MIN_RUN_ENTRIES;
   const sides = { before: before.found, among: isRun ? among : alike, after: after.found };
   const neighbours: Neighbour[] = [];
@@ -110,12 +122,12 @@ async function readAround(read: Reader, end: SelectionEnd, reach: number): Promi
   const margin = Math.min(MAX_PAUSE, MIN_RUN_ENTRIES * reach);
   const near = { after: revision - margin, upTo: revision + margin };
   const parent = foldersOfName(folder).at(-2);
+  const limits = { maxKeys: MAX_OTHER_KEYS };
   const [own = [], all] = await Promise.all([
     folder === '' ? [] : read(folder, { after: start, upTo: start + MAX_PAUSE }),
-    read('', near, MAX_OTHER_KEYS),
+    read('', near, limits),
   ]);
-  const others =
-    all ?? (parent === undefined ? [] : await read(parent, near, MAX_OTHER_KEYS)) ?? [];
+  const others = all ?? (parent === undefined ? [] : await read(parent, near, limits)) ?? [];
   return [...new Map([...others, ...own].map((one) => [one.revision, one])).values()];
 }
 
@@ -131,7 +143,7 @@ async function readEntries(
   span: RevisionSpan,
   selected: ReadonlySet<number>,
   signal: AbortSignal,
-  maxKeys?: number,
+  { maxKeys, isEnough }: ReadLimits = {},
 ): Promise<HistoryEntry[] | undefined> {
   const filter = readableUnder(keyOf(folder));
   const entries: HistoryEntry[] = [];
@@ -152,6 +164,7 @@ async function readEntries(
     });
     if (page === null) return undefined;
     entries.push(...page.entries.filter(({ revision }) => !selected.has(revision)));
+    if (isEnough?.(entries)) break;
     ({ after: upTo, compactedAt } = page);
   }
   return entries;

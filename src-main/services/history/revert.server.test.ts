@@ -4,8 +4,10 @@ import type { SelectedRevision } from '#contract/history/history.ts';
 import type { StreamInput } from '#contract/streams.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { TestClient as EtcdClient } from '#test/support/client.ts';
+import { mapInParallel } from '../shared/parallel.ts';
 import { bytes, text } from '../testing/client.ts';
 import { below, finalItem, HistoryScene } from '../testing/history-scene.ts';
+import { MAX_CHANGES_AMONG } from './neighbours.ts';
 
 async function open() {
   const scene = await HistoryScene.start();
@@ -158,6 +160,23 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
       script.push({ revision: await revisionOf(etcd.put(key, 'off')), keys: [bytes(key)] });
     }
     expect(await neighboursOf(script.slice(10))).toEqual(['before /flags/9 10']);
+  });
+
+  it('stops counting the unselected changes among a long selection', async () => {
+    const { scene, etcd } = await open();
+    const keys = Array.from({ length: 5 * MAX_CHANGES_AMONG }, (_, i) => `/app/${i}`);
+    const written = await mapInParallel(keys, 64, async (key) => ({
+      revision: (await etcd.put(key, 'v')).header?.revision ?? 0,
+      keys: [bytes(key)],
+    }));
+    const selection = written.filter(({ revision }) => revision % 2 === 0);
+    const revision = Math.max(...selection.map((one) => one.revision));
+    const input = { clusterId: scene.clusterId, filter: below(''), revision, selection };
+    const { neighbours } = await scene.client.call('history.otherKeys', input);
+    const among = neighbours?.find(({ side }) => side === 'among');
+    expect(among?.change.revision).toBe(revision - 1);
+    expect(among?.count).toBeGreaterThanOrEqual(MAX_CHANGES_AMONG);
+    expect(among?.count).toBeLessThan(2 * MAX_CHANGES_AMONG);
   });
 
   it('attaches a lease that still exists, and skips a key whose lease ends after the preview', async () => {

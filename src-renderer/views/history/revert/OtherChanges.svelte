@@ -56,7 +56,7 @@ const others = new Latest(() => {
             <span class="dim">{w(`neighbour_${side}`)}</span>
             <span><ChangeKind kind={change.kind} /></span>
             <span title={name}><KeyName shown={name} /></span>
-            <span class="faint">{count > 1 ? `${w('andMore', { n: count - 1 })} · ` : ''}{w('atRevision', { revision: change.revision })}</span>
+            <span class="faint">{count > 1 ? `${w('andAtLeast', { n: count - 1 })} · ` : ''}{w('atRevision', { revision: change.revision })}</span>
           </li>
         {/each}
       </ul>

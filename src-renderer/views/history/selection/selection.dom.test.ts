@@ -114,7 +114,7 @@ test('a folded row reverts its own changes, and names the unselected ones next t
   const neighbours = [{ side: 'after', change, count: 5 } as const];
   page.fake.lastCall('history.otherKeys').resolve({ count: 0, isComplete: true, neighbours });
   expect((await page.find('revert-neighbours')).textContent).toMatch(
-    /After.*Deleted.*routes\/40.*and 4 more/s,
+    /After.*Deleted.*routes\/40.*and at least 4 more/s,
   );
 });
 

@@ -203,7 +203,7 @@ export interface ExtraKeys {
   leased: number;
   /** Without `isAll`, the search ends after MAX_IMPORT_CHOICES keys. */
   hasMore?: true;
-  /** The first key that lacks the separator which follows the prefix in the file, as /app2/a for /app. */
+  /** The first key in which no separator follows the prefix, as /app2/a for /app. */
   sibling?: Uint8Array;
   sample: Uint8Array[];
 }

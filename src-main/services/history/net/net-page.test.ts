@@ -253,7 +253,9 @@ describe('net changes', () => {
   describe('for a caller that reads all pages', () => {
     const long = { maxRun: MAX_NET_RUN };
     const deletionsOf = (pages: HistoryPage[]) =>
-      pages.flatMap(rows).flatMap(([revision, kind]) => (kind === 'deleted' ? [revision] : []));
+      pages
+        .flatMap(({ entries }) => entries.filter(({ counts }) => counts.deleted > 0))
+        .map(({ revision }) => revision);
 
     it('have one page for a run of writes or deletions, with the rows of the small pages', async () => {
       const store = new Store();
@@ -294,10 +296,24 @@ describe('net changes', () => {
           store.machine.do('txn', txnRequest({ success }));
         }
       }
-      const pages = await store.allPages(long);
-      const deleted = pages.flatMap((page) => page.entries).filter((one) => one.counts.deleted > 0);
-      expect(deleted).toHaveLength(11);
+      expect(deletionsOf(await store.allPages(long))).toHaveLength(11);
     });
+
+    it.each([600, 950, 1_300])(
+      'find a key that transactions keep from write %i for 100 more',
+      async (createdAt) => {
+        const store = new Store();
+        const jobs = new Map([
+          [createdAt, [putOp({ key: '/job', value: 'v' })]],
+          [createdAt + 100, [deleteOp({ key: '/job' })]],
+        ]);
+        for (let i = 0; i < 2_000; i++) {
+          const success = [putOp({ key: `/a/${i}`, value: 'v' }), ...(jobs.get(i) ?? [])];
+          store.machine.do('txn', txnRequest({ success }));
+        }
+        expect(deletionsOf(await store.allPages(long))).toHaveLength(1);
+      },
+    );
 
     it('find as many keys of a transactional queue as small pages', async () => {
       const store = new Store();
@@ -307,9 +323,9 @@ describe('net changes', () => {
         const success = [putOp({ key: `/a/${i}`, value: 'v' }), ...job, ...done];
         store.machine.do('txn', txnRequest({ success }));
       }
-      const small = (await store.allPages()).flatMap((page) => page.entries);
-      expect(small.filter(({ counts }) => counts.deleted > 0).length).toBeGreaterThan(50);
-      expect((await store.allPages(long)).flatMap((page) => page.entries)).toEqual(small);
+      const small = deletionsOf(await store.allPages());
+      expect(small.length).toBeGreaterThan(50);
+      expect(deletionsOf(await store.allPages(long))).toEqual(expect.arrayContaining(small));
     });
 
     it('find the short-lived keys before a run of deletions', async () => {

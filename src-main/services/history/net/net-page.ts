@@ -118,7 +118,7 @@ async function readPage(
     }
     // The writes are in transactions that also delete keys, so the run may hide many short-lived ones.
     if (isLongRun && runStart() > after) {
-      return readPage(source, listing, { ...input, maxRun: undefined }, bounds, signal);
+      return readPage(source, listing, { ...input, maxRun: NET_PAGE_WRITES }, bounds, signal);
     }
     const isFull = fullAt > 0 && runStart() > reached;
     if (!isFull && clock.nowMs() < deadlineMs) continue;

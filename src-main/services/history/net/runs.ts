@@ -7,7 +7,8 @@ import type { NetRevision } from './net-search.ts';
 
 /** A sample counts all keys, so this limit keeps the cost of a run proportional to its length. */
 const COUNTED_KEYS_PER_REVISION = 50;
-const MIN_SAMPLE_STEP = 400;
+/** Small pages have about this many revisions for each sample. */
+const MIN_SAMPLE_STEP = 40;
 
 /** Returns the revision before the run that ends at `upTo`. */
 export function findRunStart(

@@ -1,5 +1,5 @@
 /** Finds the keys below a prefix that an imported file lacks, and plans their deletion. */
-import { startsWith, successor } from '#base/bytes.ts';
+import { startsWith } from '#base/bytes.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import {
@@ -89,15 +89,6 @@ async function describes(file: StagedKeys, prefix: Uint8Array): Promise<boolean>
   return first !== undefined && startsWith(first, prefix);
 }
 
-/** Returns the prefix with the byte that follows it in the file, which shows whether it lacks a separator. */
-async function extendPrefix(path: string, prefix: Uint8Array): Promise<Uint8Array> {
-  await using keys = new FileKeys(path);
-  const first = await keys.seek(successor(prefix));
-  return first && startsWith(first, prefix)
-    ? first.subarray(0, prefix.length + 1)
-    : new Uint8Array();
-}
-
 /** Throws InvalidArgument unless the file can decide which keys to delete. */
 export async function checkDeletion(file: StagedKeys, { prefix }: ImportDeletion): Promise<void> {
   if (!(await describes(file, prefix)))
@@ -132,7 +123,7 @@ async function scanExtraKeys(
   const extra: ExtraKeys = { prefix, count: 0, leased: 0, sample: [] };
   const kept = new Set(isAll ? except.map(nameOf) : []);
   const limit = new SampleLimit(MAX_IMPORT_CHOICES, listsAll);
-  const join = { from: await extendPrefix(path, prefix), to: prefix };
+  const join = { from: new Uint8Array(), to: prefix };
   await using fileKeys = new FileKeys(path);
   const pages = scopeRows(etcd, { kind: 'prefix', prefix }, { revision, keysOnly: true }, signal);
   for await (const { rows } of pages) {

@@ -74,7 +74,7 @@ async function recover(operator: Operator, drill: Drill, log: TeamLog) {
       .filter((text) => text.includes(drill.team))
       .map((text) => ({ text, revision: Number.parseInt(text, 10) }));
     if (accident.every((wanted) => lines.some(({ revision }) => revision === wanted))) return lines;
-    expect(stderr, `${label}: a change is missing`).toContain('add --replay');
+    expect(stderr, `${label}: a change is missing`).toContain('only net changes');
     expect(filters, `${label}: a replay lacks a change`).not.toContain('--replay');
     filters.push('--replay');
     return list(...args);

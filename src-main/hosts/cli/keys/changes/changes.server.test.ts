@@ -426,6 +426,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       const net = await run(`changes /n/ --rev ${first}..`);
       expect(revisionsIn(net.stdout)).toEqual([first + 42, first + 41, first + 1]);
       expect(net.stderr).toContain(`up to revision ${first + 42}, these are only net changes`);
+      expect(net.stderr).not.toContain('can miss');
       expect(net.code).toBe(1);
 
       const all = await run(`changes /n/ --rev ${first}.. --replay`);
@@ -434,6 +435,16 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       expect(all.stderr).not.toContain('net changes');
       await run(`revert ${first}.. --replay --yes`);
       expect(await stored()).toEqual({ '/n/a': 'good', '/n/b': 'good' });
+    });
+
+    it('does not present net changes without a gap as every change', async () => {
+      const start = await write({ '/t/a': 'x' });
+      await write({ '/t/b': 'x' });
+      expect(await run(`changes /t/ --rev ${start}..`)).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining(`Up to revision ${start + 1}, these are net changes`),
+      });
+      expect((await run(`changes /t/ --rev ${start}`)).stderr).not.toContain('net changes');
     });
 
     it('reverts a range to the state before it, and changes nothing the second time', async () => {

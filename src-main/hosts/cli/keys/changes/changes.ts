@@ -48,6 +48,7 @@ export function listChanges(
     const printed = await print(target, listing, flags, output);
     output.err(
       describeOmissions(listing.omissions) +
+        listing.describeNet() +
         listing.describePeriod() +
         describeReach(listing, printed),
     );

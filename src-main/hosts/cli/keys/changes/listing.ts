@@ -62,6 +62,8 @@ export class ChangeListing {
   /** The listed revisions that may be older than the period, newest first. */
   readonly #maybeOlder: number[] = [];
   #hasAgreedToReplay = false;
+  /** The newest revision that was listed among net changes, with or without a gap. */
+  #newestNet = 0;
 
   private constructor(
     target: Target,
@@ -115,6 +117,12 @@ export class ChangeListing {
     if (newest === undefined || seconds === 0) return '';
     const which = newest === oldest ? `revision ${newest}` : `revisions ${oldest} to ${newest}`;
     return `Warning: ${which} may be up to ${seconds} s older than --since, because etcd records no times. The revisions from ${newest + 1} on are within the period.\n`;
+  }
+
+  /** Returns a note on the net changes that no omission covers, because a list without a gap can still lack keys. */
+  describeNet(): string {
+    if (this.#newestNet <= (this.omissions.netUpTo ?? 0)) return '';
+    return `Up to revision ${this.#newestNet}, these are net changes, which can miss a short-lived key in transactions with other keys. To read every change, add --replay.\n`;
   }
 
   addUnsearched(revisions: number): void {
@@ -186,6 +194,7 @@ export class ChangeListing {
       const [after, upTo] = [Math.max(span.after, page.after), Math.min(span.upTo, page.upTo)];
       // The net changes of a single revision are all of its changes.
       if (after >= upTo || page.upTo - page.after === 1) continue;
+      this.#newestNet = Math.max(this.#newestNet, upTo);
       const unlisted = findUnlisted({ after, upTo }, listed);
       if (unlisted.length <= (this.query.spans === null ? 0 : MAX_REREAD)) {
         missing.push(...unlisted);

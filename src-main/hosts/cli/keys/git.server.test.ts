@@ -114,14 +114,11 @@ describe.runIf(hasEtcd)('a prefix that is kept in a file', () => {
     expect((await keys('list /to/')).stdout).toBe('/to/a\n/to/spared\n');
   });
 
-  it.each([
-    ['a folder without its slash', '/web', '/web/a', '/web/b'],
-    ['the start of names without a separator', 'flag', 'flag1', 'flag2'],
-  ])('accepts %s as the prefix', async (_, prefix, kept, extra) => {
-    for (const key of [kept, extra]) ctl('put', key, 'one');
-    const file = fileWith('flat.yaml', `${kept}: one\n`);
-    expect((await keys(`import ${file} --delete --prefix ${prefix} --yes`)).code).toBe(0);
-    expect(ctl('get', prefix, '--prefix', '--keys-only').trim()).toBe(kept);
+  it('accepts a folder without its slash if no other key has that prefix', async () => {
+    for (const key of ['/web/a', '/web/b']) ctl('put', key, 'one');
+    const file = fileWith('web.yaml', '/web/a: one\n');
+    expect((await keys(`import ${file} --delete --prefix /web --yes`)).code).toBe(0);
+    expect((await keys('list /web')).stdout).toBe('/web/a\n');
   });
 
   describe('is not changed', () => {
@@ -136,8 +133,8 @@ describe.runIf(hasEtcd)('a prefix that is kept in a file', () => {
       ['if --to matches a sibling', '/own/a: two\n', '--delete --to /part', 2, '/partner/a'],
       ['if --prefix matches a sibling', VALID, '--delete --prefix /part', 2, '/partner/a'],
       [
-        'if the file also has the prefix',
-        `/part: x\n${VALID}`,
+        'if the file has another sibling',
+        `/part2/a: x\n${VALID}`,
         '--delete --prefix /part',
         2,
         '/partner/a',

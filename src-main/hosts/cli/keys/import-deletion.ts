@@ -39,7 +39,7 @@ export function requireExtraKeys(
   if (extra?.sibling !== undefined) {
     throw new UsageError(
       `the prefix ${folder} also matches ${formatBytes(extra.sibling, flags)}, so nothing was written or deleted`,
-      'name the keys that may be deleted in --prefix, and end it with a separator, such as a slash',
+      `give --prefix a value that ends with a separator, such as ${folder}/`,
     );
   }
   if (extra !== undefined) return extra;

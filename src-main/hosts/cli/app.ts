@@ -1,7 +1,8 @@
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { CodedError, errorMessage } from '#base/errors.ts';
-import { defaultDataDir, prepareDataDir } from '#supervisor/data-dir.ts';
+import { prepareDataDir } from '#supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { ChildExit } from '#supervisor/launcher.ts';
 import { openAppWindow } from '../browser/app-window.ts';
 import { windowLogPath } from '../desktop/launch-reports.ts';

@@ -3,7 +3,7 @@ import { type Argument, type Command, Help, type Option } from 'commander';
 import { expandHome } from '#base/fs/home.ts';
 import { hasHidden } from '#common/escapes.ts';
 import { ALL_PROFILE_FILES, readProfiles } from '#services/clusters/connections/profiles.ts';
-import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import { readClusters } from '#supervisor/registry.ts';
 
 const CLUSTER_VALUES = ['cluster', 'to-cluster', 'confirm', 'distinct-from'];

@@ -3,7 +3,7 @@
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { AppOptions } from '#services/app/app.ts';
-import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
 import { type ContractClient, clientOf, limitClient } from '../control/client.ts';
 import { lineLogger } from '../security/logger.ts';

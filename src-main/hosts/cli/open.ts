@@ -5,7 +5,7 @@ import { sleep, systemClock } from '#base/clock.ts';
 import { expandHome } from '#base/fs/home.ts';
 import { findSnapshotArtifact } from '#base/test-artifacts.ts';
 import { openFile } from '#services/snapshots/files.ts';
-import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import { openAppWindow } from '../browser/app-window.ts';
 import { runningAddress } from '../control/client.ts';
 import { type AppOptions, runApp } from './app.ts';

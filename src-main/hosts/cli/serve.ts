@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { BrowserHost } from '../browser/main.ts';
 import { openUrl } from '../browser/open-url.ts';
 import { warnOfUntold } from './clusters/up-pause.ts';

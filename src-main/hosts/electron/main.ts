@@ -13,7 +13,8 @@ import {
 } from 'electron';
 import { errorMessage } from '#base/errors.ts';
 import { packageRoot } from '#services/app/package-root.ts';
-import { defaultDataDir, prepareDataDir } from '#supervisor/data-dir.ts';
+import { prepareDataDir } from '#supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { ControlServer } from '../control/server.ts';
 import { APP_ID } from '../desktop/app-id.ts';
 import { restoreNodeVariables } from '../desktop/node-variables.ts';

@@ -9,7 +9,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { Withdrawal } from '#contract/clusters/lease-holders.ts';
 import type { ProtectedCluster } from '#contract/clusters/summary.ts';
 import type { ServerFrame } from '#contract/wire.ts';
-import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { Engine } from '#supervisor/definition.ts';
 import type { Launcher } from '#supervisor/launcher.ts';
 import { ClusterRegistry } from '#supervisor/registry.ts';

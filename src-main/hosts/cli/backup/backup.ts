@@ -13,7 +13,7 @@ import { type Evidence, prune } from '#services/backups/prune.ts';
 import { SeriesRecord } from '#services/backups/series-record.ts';
 import { recordWarning } from '#services/backups/series-warning.ts';
 import { compareSnapshots } from '#services/snapshots/check.ts';
-import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import { overviewOfMembers, overviewWhere } from '../clusters/cluster-state.ts';
 import { Deadline } from '../deadline.ts';
 import { shellQuote } from '../environment.ts';

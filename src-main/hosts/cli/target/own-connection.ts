@@ -11,7 +11,7 @@ import { isDistinctFrom } from '#common/clusters/distinct.ts';
 import { type AccessInput, MAX_TIMEOUT_SECONDS } from '#contract/clusters/profiles.ts';
 import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summary.ts';
 import { ScratchFolder } from '#services/shared/scratch-folder.ts';
-import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { reasonOf } from '../keys/bulk/reasons.ts';

@@ -87,7 +87,7 @@ async function environmentOf(access: ClientAccess): Promise<NodeJS.ProcessEnv> {
   if (user !== undefined) await rm(user.passwordFile);
   if (password === '') {
     const message = `the password of ${user?.name} is not known`;
-    const hint = 'set ETCDCTL_USER and ETCDCTL_PASSWORD, or log in to this cluster in the app';
+    const hint = 'set ETCDCTL_PASSWORD, or log in to this cluster in the app';
     throw new CodedError<ContractErrorCode>('Unauthenticated', message, { hint });
   }
   // A child process does not receive the variables that are undefined.

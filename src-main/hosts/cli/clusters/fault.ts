@@ -9,13 +9,10 @@ import {
 } from '#contract/raft/failures.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { CONTROL_VARIABLE, callControl } from '../run/run-control.ts';
-import {
-  type CredentialFlags,
-  type Credentials,
-  credentialsOf,
-  promptedPassword,
-} from '../target/credentials.ts';
-import { applicableEnv } from '../target/inherited.ts';
+import type { CredentialFlags, Credentials } from '../target/credentials.ts';
+import { etcdCredentials } from '../target/login.ts';
+import { withPasswordPrompt } from '../target/password-prompt.ts';
+import type { Destination } from '../target/shell-cluster.ts';
 import type { CommonOptions } from './clusters.ts';
 
 type NodeAction = (typeof NODE_ACTIONS)[number];
@@ -71,8 +68,8 @@ export async function runFault(
   return EXIT_OK;
 }
 
-/** Returns the user that logs in to the cluster at these addresses, if any. */
-type LoginAt = (endpoints: readonly string[]) => Credentials['user'];
+/** Returns the user that logs in to a cluster, if any. */
+type LoginAt = (destination: Destination) => Promise<Credentials['user']>;
 
 /**
  * ETCDCTL_USER often names the user of the application under test, so it applies only if the cluster rejects
@@ -83,11 +80,12 @@ async function withLogin(
   output: Output,
   work: (login: LoginAt) => Promise<Result>,
 ): Promise<Result> {
-  const flags = { ...options, ...(await promptedPassword(options, process.env, output)) };
   const asUser = () =>
-    work((endpoints) => credentialsOf(flags, applicableEnv(process.env, flags, endpoints)).user);
-  if (flags.user !== undefined) return asUser();
-  return work(() => undefined).catch((error: unknown) => {
+    withPasswordPrompt(options, output, (flags) =>
+      work(async (destination) => (await etcdCredentials(flags, destination)).user),
+    );
+  if (options.user !== undefined) return asUser();
+  return work(async () => undefined).catch((error: unknown) => {
     const isDenied =
       error instanceof CodedError && ['Unauthenticated', 'PermissionDenied'].includes(error.code);
     if (isDenied && process.env.ETCDCTL_USER) return asUser();
@@ -116,7 +114,7 @@ async function inNamed(
   const { callUp, findUp, upEndpoints } = await import('./up-control.ts');
   const folder = await findUp(cluster, options);
   if (folder === undefined) return inSaved(failure, cluster, selection, options, loginAt);
-  const user = loginAt(await upEndpoints(folder));
+  const user = await loginAt({ endpoints: await upEndpoints(folder), clusters: [] });
   const login = user && { user: user.name, password: user.password };
   const result = await callUp<Result>(folder, failure, { ...selection, ...login });
   if (result !== undefined) return result;
@@ -135,7 +133,7 @@ async function inSaved(
   const { findLocal } = await import('./find-cluster.ts');
   return withDataFolder(options, async (client) => {
     const { id: clusterId, endpoints } = await findLocal(client, cluster);
-    const user = loginAt(endpoints);
+    const user = await loginAt({ endpoints, clusters: await client.call('clusters.list', {}) });
     const input = { clusterId, ...(user && { user }) };
     return failure === 'heal'
       ? client.call('faults.heal', input)

@@ -4,8 +4,8 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
-import { type Credentials, credentialsOf } from '../target/credentials.ts';
-import { applicableEnv, isAnonymous } from '../target/inherited.ts';
+import type { Credentials } from '../target/credentials.ts';
+import { isAnonymous, savedCredentials } from '../target/login.ts';
 import { mergedAccess, testLogin } from '../target/saved-access.ts';
 import { warnIfExposed } from './client-host.ts';
 import { waitForLeader } from './cluster-state.ts';
@@ -46,8 +46,9 @@ export async function setSecure(
 /** These commands act as the app, so a login in the environment must be valid and have the root role. Throws UsageError. */
 export async function requireOwner(client: ContractClient, cluster: ClusterSummary): Promise<void> {
   if (isAnonymous(cluster)) return;
-  const { id, certificates, endpoints } = cluster;
-  const given = credentialsOf({}, applicableEnv(process.env, {}, endpoints, cluster));
+  const { id, certificates } = cluster;
+  const clusters = await client.call('clusters.list', {});
+  const given = await savedCredentials({}, { client, cluster, clusters });
   const { user, cert } = given;
   const isOtherCertificate = cert?.kind === 'file' && cert.path !== certificates?.client;
   if (user === undefined ? !isOtherCertificate : await isRoot(client, cluster, given)) return;

@@ -3,15 +3,20 @@
 import { resolve } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import { shownName } from '#common/escapes.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ContractClient } from '../../control/client.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { jsonLine } from '../keys/read.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
 import { table } from '../output/table.ts';
-import { requireConsent } from '../prompt.ts';
+import { canPrompt, requireConsent } from '../prompt.ts';
 import { removedData } from '../removed-data.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
-import { inheritedPassword } from '../target/inherited.ts';
+import type { CredentialFlags } from '../target/credentials.ts';
+import { destinationOf, inheritedPassword, noSavedPassword } from '../target/login.ts';
+import { withPasswordPrompt } from '../target/password-prompt.ts';
+import { unknownPassword } from '../target/saved-access.ts';
 import { accessOf, findSaved, formatConnections, testAccess, withProfile } from './saved.ts';
 import { readTextFile } from './text-file.ts';
 
@@ -31,22 +36,18 @@ export async function list(flags: CommonFlags, output: Output): Promise<number> 
 }
 
 export async function test(name: string, flags: CommonFlags, output: Output): Promise<number> {
-  const tests = await withSharedFolder(flags, async (client) => {
-    const { cluster, profile } = await findSaved(client, name);
-    const { id: clusterId, etcdClusterId } = cluster;
-    const access = { ...accessOf(profile), clusterId, etcdClusterId };
-    if (access.user !== undefined && !profile.hasPassword) {
-      access.user.password = inheritedPassword(profile);
-      if (access.user.password === undefined) {
-        const hint =
-          'set ETCDCTL_PASSWORD and unset ETCDCTL_ENDPOINTS, or set RAFTDECK_PASSPHRASE_FILE if a passphrase locks it';
-        throw new CodedError('Unauthenticated', `the password of ${profile.user} is not known`, {
-          hint,
-        });
+  const tests = await withPasswordPrompt({}, output, (typed: CredentialFlags) =>
+    withSharedFolder(flags, async (client) => {
+      const saved = await findSaved(client, name);
+      const { id: clusterId, etcdClusterId } = saved.cluster;
+      const access = { ...accessOf(saved.profile), clusterId, etcdClusterId };
+      if (access.user !== undefined && !saved.profile.hasPassword) {
+        access.user.password =
+          typed.password ?? (await missingPassword(client, saved.cluster, access.user.name));
       }
-    }
-    return testAccess(client, access, output);
-  });
+      return testAccess(client, access, output);
+    }),
+  );
   const rows = tests.map(({ endpoint, ok, version, latencyMs, error }) => [
     endpoint,
     ok ? 'ok' : 'failed',
@@ -58,6 +59,18 @@ export async function test(name: string, flags: CommonFlags, output: Output): Pr
   output.out(flags.json ? tests.map(jsonLine).join('') : table([head, ...rows]));
   for (const hint of new Set(tests.map((one) => one.hint))) if (hint) output.err(`hint: ${hint}\n`);
   return tests.every(({ ok }) => ok) ? EXIT_OK : EXIT_FAILURE;
+}
+
+/** Returns the password that a connection lacks from the variable. Throws NoPasswordError on a terminal, else Unauthenticated. */
+async function missingPassword(
+  client: ContractClient,
+  cluster: ClusterSummary,
+  user: string,
+): Promise<string> {
+  const clusters = await client.call('clusters.list', {});
+  const password = await inheritedPassword({ ...destinationOf(cluster), clusters });
+  if (password !== undefined) return password;
+  throw canPrompt() ? noSavedPassword(user, cluster.name) : unknownPassword(cluster);
 }
 
 export interface RemoveFlags extends CommonFlags {

@@ -16,11 +16,11 @@ import { withDataFolder, withSharedFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
-import { inheritedPassword, withoutLogin } from '../target/inherited.ts';
+import { inheritedPassword } from '../target/login.ts';
 import type { CommonFlags } from './commands.ts';
 import { findPods, withPodCredentials } from './kubernetes.ts';
 import { accessOf, findSaved, formatConnections, testAccess } from './saved.ts';
-import { applyFlags, type SettingFlags } from './settings.ts';
+import { applyFlags, type SettingFlags, type Shell } from './settings.ts';
 
 const NOT_SETTINGS = ['cluster', 'confirm', 'dataDir', 'json', 'test', 'writeOut'];
 
@@ -36,7 +36,8 @@ export interface SaveFlags extends CommonFlags, SettingFlags {
 export async function add(name: string, flags: SaveFlags, output: Output): Promise<number> {
   const { access, others } = await withSharedFolder(flags, async (client) => {
     await requireFreeName(client, name);
-    const access = await settingsOf(client, { endpoints: [] }, flags, process.env, output);
+    const shell = { env: process.env, id: name, clusters: await client.call('clusters.list', {}) };
+    const access = await settingsOf(client, { endpoints: [] }, flags, shell, output);
     const others = await distinctIds(client, access, flags);
     if (flags.test && access.via?.kind !== 'ssh') await requireWorking(client, access, output);
     return { access, others };
@@ -67,10 +68,13 @@ export async function edit(wanted: string, flags: SaveFlags, output: Output): Pr
     if (name !== cluster.name) await requireFreeName(client, name);
     const before = accessOf(profile);
     const endpoints = flags.endpoints?.split(',') ?? profile.endpoints;
-    const ETCDCTL_PASSWORD = inheritedPassword({ ...profile, endpoints });
+    const via = flags.ssh ?? flags.proxy ?? flags.kubeContext ?? profile.via;
+    const naming = { id: clusterId, clusters: await client.call('clusters.list', {}) };
+    const destination = { ...naming, endpoints, isTunnelled: via !== null };
+    const ETCDCTL_PASSWORD = await inheritedPassword(destination);
     const env = { ETCDCTL_PASSWORD, ZOOKEEPER_PASSWORD, RAFTDECK_KEY_PASSPHRASE };
     const given = withSavedUser(flags, profile, env);
-    const access = await settingsOf(client, before, given, env, output);
+    const access = await settingsOf(client, before, given, { ...naming, env }, output);
     const others = await distinctIds(client, access, flags, clusterId);
     const changed = changedFields(before, access);
     if (changed.length > 0 && flags.test)
@@ -117,17 +121,15 @@ async function settingsOf(
   client: ContractClient,
   before: AccessInput,
   flags: SaveFlags,
-  env: NodeJS.ProcessEnv,
+  shell: Shell,
   output: Output,
 ): Promise<AccessInput> {
   const pods = await findPods(client, flags);
   if (pods !== null) {
-    const inherited = env.ETCDCTL_ENDPOINTS ? withoutLogin(env) : env;
-    const own = { ...inherited, ETCDCTL_ENDPOINTS: '', ETCDCTL_DISCOVERY_SRV: '' };
-    const access = await applyFlags({ ...before, ...pods }, flags, own, output);
+    const access = await applyFlags({ ...before, ...pods }, flags, shell, output);
     return withPodCredentials(client, access, pods.via, output);
   }
-  const access = await applyFlags(before, flags, env, output);
+  const access = await applyFlags(before, flags, shell, output);
   if (access.endpoints.length > 0) return access;
   throw new UsageError('the connection has no address', 'add --endpoints HOST:PORT');
 }

@@ -3,15 +3,11 @@ import type { AccessInput, PemInput } from '#contract/clusters/profiles.ts';
 import { readSecretFile } from '#contract/clusters/secret-file.ts';
 import { productOf, withStoreTls } from '#contract/clusters/store-address.ts';
 import { type Output, UsageError } from '../output/output.ts';
-import { canPrompt, prompt } from '../prompt.ts';
-import { type AddressFlags, addressOf } from '../target/address.ts';
-import {
-  type CredentialFlags,
-  type Credentials,
-  credentialsOf,
-  requireTls,
-} from '../target/credentials.ts';
-import { applicableEnv } from '../target/inherited.ts';
+import { type Addresses, type AddressFlags, addressOf } from '../target/address.ts';
+import type { CredentialFlags, Credentials } from '../target/credentials.ts';
+import { etcdCredentials } from '../target/login.ts';
+import { withPasswordPrompt } from '../target/password-prompt.ts';
+import type { Destination } from '../target/shell-cluster.ts';
 import { storeAccess, storeCredentials } from '../target/store.ts';
 import type { KubernetesFlags } from './kubernetes.ts';
 import { readTextFile } from './text-file.ts';
@@ -32,22 +28,36 @@ export interface SettingFlags
   unset?: ('user' | 'tls' | 'route' | 'metrics' | 'timeouts' | 'distinct-from')[];
 }
 
-/** Returns `before` with the flags applied. `env` has the variables that count as flags. Throws UsageError. */
+export interface Shell extends Pick<Destination, 'id' | 'clusters'> {
+  /** The variables that count as flags. */
+  env: NodeJS.ProcessEnv;
+}
+
+/** Returns `before` with the flags applied. Throws UsageError. */
 export async function applyFlags(
   before: AccessInput,
   flags: SettingFlags,
-  env: NodeJS.ProcessEnv,
+  shell: Shell,
   output: Output,
 ): Promise<AccessInput> {
   const stored = withoutUnset(before, flags);
-  const login = await loginFlags(stored, flags, env, output);
+  return withPasswordPrompt(await loginFlags(stored, flags), output, (login) =>
+    applyWithLogin(stored, flags, login, shell),
+  );
+}
+
+async function applyWithLogin(
+  stored: AccessInput,
+  flags: SettingFlags,
+  login: CredentialFlags,
+  { env, ...naming }: Shell,
+): Promise<AccessInput> {
   const isTunnelled = (flags.ssh ?? flags.proxy ?? stored.via) !== undefined;
-  const endpoints = (await endpointsOf(flags, { ...login, isTunnelled }, env)) ?? stored.endpoints;
+  const { endpoints, source } = await addressesOf(stored, flags, { ...login, isTunnelled }, env);
   const product = productOf(endpoints[0] ?? '');
-  if (product === undefined) requireTls(login, endpoints);
   const given =
     product === undefined
-      ? credentialsOf(login, applicableEnv(env, login, endpoints))
+      ? await etcdCredentials({ ...login, env }, { ...naming, endpoints, source, isTunnelled })
       : storeCredentials(product, { ...login, endpoints: endpoints.join(), env });
   const tls = tlsOf(stored.tls, given, flags);
   const ssh = flags.ssh === undefined ? undefined : ({ kind: 'ssh', host: flags.ssh } as const);
@@ -75,28 +85,26 @@ function withoutUnset(before: AccessInput, { unset = [] }: SettingFlags): Access
   return stored;
 }
 
-/** Returns null if no address is given. */
-async function endpointsOf(
+/** Returns the addresses in the flags, else the stored ones, else those in the variables. */
+async function addressesOf(
+  stored: AccessInput,
   { endpoints, discoverySrv }: SettingFlags,
   login: AddressFlags,
   env: NodeJS.ProcessEnv,
-): Promise<string[] | null> {
-  if (endpoints === undefined) {
-    const own = discoverySrv === undefined ? env : { ...env, ETCDCTL_DISCOVERY_SRV: discoverySrv };
-    return (await addressOf(login, own))?.endpoints ?? null;
+): Promise<Pick<Addresses, 'endpoints'> & Pick<Destination, 'source'>> {
+  if (endpoints !== undefined) {
+    if (productOf(endpoints) !== undefined) return storeAccess(endpoints, { ...login, env });
+    return (await addressOf({ ...login, endpoints }, env)) ?? stored;
   }
-  if (productOf(endpoints) !== undefined)
-    return storeAccess(endpoints, { ...login, env }).endpoints;
-  return (await addressOf({ ...login, endpoints }, env))?.endpoints ?? null;
+  if (discoverySrv !== undefined) {
+    const found = await addressOf(login, { ...env, ETCDCTL_DISCOVERY_SRV: discoverySrv });
+    return { endpoints: (found ?? stored).endpoints };
+  }
+  return stored.endpoints.length > 0 ? stored : ((await addressOf(login, env)) ?? stored);
 }
 
-/** Returns the credential flags, with the password from its file or from a prompt. */
-async function loginFlags(
-  stored: AccessInput,
-  flags: SettingFlags,
-  env: NodeJS.ProcessEnv,
-  output: Output,
-): Promise<CredentialFlags> {
+/** Returns the credential flags, with the password from its file. */
+async function loginFlags(stored: AccessInput, flags: SettingFlags): Promise<CredentialFlags> {
   const login: CredentialFlags = {};
   for (const name of ['user', 'password', 'cacert', 'cert', 'key'] as const) {
     if (flags[name] !== undefined) login[name] = flags[name];
@@ -107,11 +115,6 @@ async function loginFlags(
   if (product === 'consul') return login;
   // A new password alone belongs to the saved user.
   if (login.password !== undefined && stored.user !== undefined) login.user ??= stored.user.name;
-  const variable = product === 'zookeeper' ? env.ZOOKEEPER_PASSWORD : env.ETCDCTL_PASSWORD;
-  const lacksPassword = login.user?.includes(':') === false && !login.password && !variable;
-  if (lacksPassword && canPrompt()) {
-    login.password = (await prompt(`Password of ${login.user}: `, output, true)) ?? '';
-  }
   return login;
 }
 

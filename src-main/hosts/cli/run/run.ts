@@ -44,7 +44,9 @@ export function runCommand(
       // This process may be killed before it can report the command's pid.
       await cluster.guard(`${CONTROL_VARIABLE}=${control}`);
       const env = { ...process.env };
+      // These take precedence over the addresses that the command gets.
       delete env[CLUSTER_VARIABLE];
+      delete env.ETCDCTL_DISCOVERY_SRV;
       if (variables !== undefined || rest.tls)
         for (const name of DEFAULT_VARIABLES) delete env[name];
       Object.assign(env, cluster.env, { [CONTROL_VARIABLE]: control });

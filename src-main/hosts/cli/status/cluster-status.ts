@@ -7,6 +7,7 @@ import { type CommonOptions, printStatus } from '../clusters/clusters.ts';
 import { findCluster, sharedNameWarning } from '../clusters/find-cluster.ts';
 import { withSharedFolder } from '../data-folder.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { canPrompt } from '../prompt.ts';
 import type { CredentialFlags } from '../target/credentials.ts';
 import { defaultCluster } from '../target/default-cluster.ts';
 import { type Explained, explainFailedConnection } from '../target/failed-connection.ts';
@@ -57,8 +58,8 @@ async function withCredentials(
 }
 
 /**
- * Logs in as ETCDCTL_USER if the saved connection cannot see everything. The variable may be meant for another cluster,
- * so a failed login is only a warning.
+ * Logs in as ETCDCTL_USER, or with a password that the saved user lacks, if the saved connection cannot see everything.
+ * The variables may be meant for another cluster, so a failed login is only a warning.
  */
 async function withSavedConnection(
   cluster: string,
@@ -68,14 +69,18 @@ async function withSavedConnection(
   const saved = await withSharedFolder(options, (client) =>
     examineNamed(client, cluster, output, options.dialTimeout),
   );
-  const { id, needsLogin, refusedUser, areAlarmsHidden } = saved.overview.cluster;
+  const { id, needsLogin, refusedUser, areAlarmsHidden, lacksPassword } = saved.overview.cluster;
   const lacksLogin = needsLogin || refusedUser !== undefined || areAlarmsHidden;
-  if (!process.env.ETCDCTL_USER || !lacksLogin) return saved;
+  const { ETCDCTL_USER, ETCDCTL_PASSWORD } = process.env;
+  const mayLogIn = ETCDCTL_USER || (lacksPassword && (ETCDCTL_PASSWORD || canPrompt()));
+  if (!mayLogIn || !lacksLogin) return saved;
   try {
     const { overview, route } = await withCredentials(id, options, output);
     return { overview: withSavedIdentity(overview, saved.overview), route };
   } catch (error) {
-    output.err(`Warning: cannot log in as ETCDCTL_USER: ${errorMessage(error)}.\n`);
+    output.err(
+      `Warning: cannot log in as ${ETCDCTL_USER ? 'ETCDCTL_USER' : refusedUser}: ${errorMessage(error)}.\n`,
+    );
     return saved;
   }
 }

@@ -5,6 +5,10 @@ import { parseEndpoint } from '#remote/endpoint.ts';
 import { UsageError } from '../output/output.ts';
 import { booleanOf, type CredentialFlags } from './credentials.ts';
 
+/** The variables that give a command its addresses. The first that is set applies. */
+export const ADDRESS_VARIABLES = ['ETCDCTL_DISCOVERY_SRV', 'ETCDCTL_ENDPOINTS'] as const;
+export type AddressVariable = (typeof ADDRESS_VARIABLES)[number];
+
 export interface AddressFlags extends CredentialFlags {
   endpoints?: string;
   /** The addresses are behind a tunnel, so a socket is not relative to the working directory. */
@@ -16,6 +20,8 @@ export interface Addresses {
   endpoints: string[];
   /** The subset that had no scheme and defaulted to http. These also match a saved https address. */
   schemeless: string[];
+  /** Undefined if a flag has the addresses. */
+  source: AddressVariable | undefined;
 }
 
 /** Returns null if no address is given. Throws UsageError, InvalidArgument and what `discover` throws. */
@@ -24,11 +30,11 @@ export async function addressOf(
   env: NodeJS.ProcessEnv,
   lookUp?: LookUp,
 ): Promise<Addresses | null> {
-  const domain = flags.endpoints === undefined ? env.ETCDCTL_DISCOVERY_SRV : undefined;
-  const list = flags.endpoints ?? (env.ETCDCTL_ENDPOINTS || undefined);
-  const given = domain
-    ? await discover(domain, env.ETCDCTL_DISCOVERY_SRV_NAME || undefined, lookUp)
-    : list?.split(',').map(checked);
+  const source =
+    flags.endpoints === undefined ? ADDRESS_VARIABLES.find((name) => env[name]) : undefined;
+  const given = source
+    ? await addressesIn(source, env, lookUp)
+    : flags.endpoints?.split(',').map(checked);
   if (given === undefined) return null;
   // As in etcdctl, a socket or an address without a scheme uses TLS if there are certificates.
   const isSecure =
@@ -40,7 +46,19 @@ export async function addressOf(
   return {
     endpoints: typed.map(urlOf),
     schemeless: typed.filter((text) => readAddress(text)?.scheme === null).map(urlOf),
+    source,
   };
+}
+
+/** Returns the addresses that a variable names, as they are written. Throws like `addressOf`. */
+export async function addressesIn(
+  variable: AddressVariable,
+  env: NodeJS.ProcessEnv,
+  lookUp?: LookUp,
+): Promise<string[]> {
+  const text = env[variable] ?? '';
+  if (variable === 'ETCDCTL_ENDPOINTS') return text.split(',').map(checked);
+  return discover(text, env.ETCDCTL_DISCOVERY_SRV_NAME || undefined, lookUp);
 }
 
 function checked(text: string): string {

@@ -6,10 +6,9 @@ import { can } from '#contract/clusters/capabilities.ts';
 import { productOf, type StoreProduct } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import { defaultDataDir } from '#supervisor/data-dir.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import { CallError, type ContractClient } from '../../control/client.ts';
 import { currentOverview, runningEndpoints } from '../clusters/cluster-state.ts';
-import { findCluster, requireLocal, sharedNameWarning } from '../clusters/find-cluster.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { Deadline } from '../deadline.ts';
 import { explainDenial } from '../keys/denial-hint.ts';
@@ -17,28 +16,28 @@ import { warnBeforeWrites } from '../keys/kubernetes-warning.ts';
 import { prepareStore } from '../keys/store-reads.ts';
 import type { Output } from '../output/output.ts';
 import { completeHint, dataDirFlag, suggest } from '../suggested-command.ts';
-import { type Addresses, type AddressFlags, addressOf } from './address.ts';
-import { credentialRoute, promptedPassword, tlsOf } from './credentials.ts';
-import { defaultCluster } from './default-cluster.ts';
+import type { AddressFlags } from './address.ts';
+import { credentialRoute, tlsOf } from './credentials.ts';
 import { reportIdentity } from './identity-notices.ts';
-import { etcdCredentials } from './inherited.ts';
+import type { LoginFlags } from './login.ts';
 import { addressList, describeOtherList, savedList } from './operation-lists.ts';
 import {
   type OwnConnection,
   type OwnConnectionOptions,
   withOwnConnection,
 } from './own-connection.ts';
+import { withPasswordPrompt } from './password-prompt.ts';
 import { type Route, routeArguments } from './route.ts';
 import { separateAccess } from './saved-access.ts';
-import { isAnySaved } from './saved-addresses.ts';
-import { clusterAt, onlyCluster, requireDefault, requireMatch } from './saved-clusters.ts';
+import { type AtAddresses, type AtSaved, type InDataFolder, selectCluster } from './selection.ts';
 import { waitForServer } from './server-start.ts';
 import { type SnapshotFlags, withSnapshot } from './snapshot.ts';
-import { type StoreFlags, storeAccess, storeCredentials } from './store.ts';
+import { type StoreFlags, storeAccess } from './store.ts';
 
 export interface ClusterFlags
   extends OwnConnectionOptions,
     AddressFlags,
+    LoginFlags,
     SnapshotFlags,
     StoreFlags {
   /** Id or name. */
@@ -49,10 +48,6 @@ export interface ClusterFlags
   isLocalOnly?: boolean;
   /** The command only reads a range of keys, so a denial lists what the user can read. */
   isScan?: boolean;
-  /** The ETCDCTL_ variables. Defaults to those of the process. */
-  env?: NodeJS.ProcessEnv;
-  /** Replaces `env` if its ETCDCTL_ENDPOINTS names this cluster. */
-  envIfNamed?: NodeJS.ProcessEnv;
   /** Called with the saved cluster that the flags select, before connecting to it. */
   onSaved?: (cluster: ClusterSummary) => void;
   /** The command reports the cluster's identity itself, before its work instead of afterwards. */
@@ -108,8 +103,15 @@ export async function withCluster<T>(
   // Deprecation warnings about bundled packages are of no use to the user.
   process.noDeprecation = true;
   if (given.snapshot !== undefined) return withSnapshot(given.snapshot, given, output, work);
-  const flags = { ...given, ...(await promptedPassword(given, given.env ?? process.env, output)) };
-  flags.deadlines = deadlinesOf(flags);
+  return withPasswordPrompt(given, output, (flags) => connect(flags, output, work));
+}
+
+async function connect<T>(
+  given: ClusterFlags,
+  output: Output,
+  work: (target: Target) => Promise<T>,
+): Promise<T> {
+  const flags = { ...given, deadlines: deadlinesOf(given) };
   const dialDeadlineMs = flags.dialTimeout && performance.now() + flags.dialTimeout;
   const command = { flags, output, work, dialDeadlineMs };
   if (flags.endpoints !== undefined && productOf(flags.endpoints) !== undefined) {
@@ -123,13 +125,9 @@ export async function withCluster<T>(
     };
     return onOwnConnection(connection, naming, command);
   }
-  const addresses =
-    flags.cluster === undefined ? await addressOf(flags, flags.env ?? process.env) : null;
-  const isByAddress = addresses !== null && defaultCluster(flags) === undefined;
-  if (isByAddress && !(await isAnySaved(addresses, flags.dataDir ?? defaultDataDir()))) {
-    return atAddresses(addresses, undefined, command);
-  }
-  return inDataFolder(addresses, true, command);
+  const selection = await selectCluster(flags, output);
+  if (selection.kind === 'addresses') return atAddresses(selection, command);
+  return inDataFolder(selection, true, command);
 }
 
 function deadlinesOf({
@@ -144,7 +142,7 @@ function deadlinesOf({
 }
 
 async function inDataFolder<T>(
-  addresses: Addresses | null,
+  pending: InDataFolder,
   isShared: boolean,
   command: Command<T>,
 ): Promise<T> {
@@ -152,48 +150,24 @@ async function inDataFolder<T>(
   const rest = await withDataFolder(
     { ...flags, isShared },
     async (client, isOwn): Promise<Rest<T>> => {
-      const use = async (cluster: ClusterSummary): Promise<Rest<T>> => {
-        const needsLock = isOwn && isShared && flags.changesNodes && can(cluster, 'processes');
-        if (needsLock) return () => inDataFolder(addresses, false, command);
-        return onSaved(cluster, client, isOwn, command);
-      };
-      if (addresses === null) return use(await named(client, command));
-      const byDefault =
-        defaultCluster(flags) === undefined ? undefined : await named(client, command);
-      const match = await clusterAt(addresses, client, byDefault);
-      if (byDefault !== undefined) requireMatch(byDefault, match);
-      if (match?.isExact) return use(match.cluster);
-      // The addresses may still lead to the saved cluster, so its protections apply. Its credentials are not sent.
-      return () => atAddresses(addresses, match?.cluster, command);
+      const selection = await pending.select(client);
+      if (selection.kind === 'addresses') return () => atAddresses(selection, command);
+      const changesNodes = flags.changesNodes && can(selection.cluster, 'processes');
+      if (isOwn && isShared && changesNodes) return () => inDataFolder(pending, false, command);
+      return onSaved(selection, client, isOwn, command);
     },
   );
   return rest();
 }
 
-async function named<T>(client: ContractClient, { flags, output }: Command<T>) {
-  const clusters = await client.call('clusters.list', {});
-  const wanted = flags.cluster ?? defaultCluster(flags);
-  if (wanted === undefined) return onlyCluster(clusters, process.env, flags.dataDir);
-  if (flags.cluster === undefined) requireDefault(clusters, wanted);
-  const found = findCluster(clusters, wanted);
-  if (flags.isLocalOnly === true) requireLocal(found, client);
-  const warning = sharedNameWarning(clusters, wanted, client);
-  if (warning !== '') output.err(warning);
-  return found;
-}
-
 async function onSaved<T>(
-  cluster: ClusterSummary,
+  { cluster, credentials: given }: AtSaved,
   client: ContractClient,
   isOwn: boolean,
   command: Command<T>,
 ): Promise<Rest<T>> {
   const { flags, output } = command;
   const { id, name, product } = cluster;
-  const given =
-    product === undefined
-      ? etcdCredentials(flags, cluster.endpoints, cluster)
-      : storeCredentials(product, { ...flags, savedStore: cluster });
   flags.onSaved?.(cluster);
   const endpoints = can(cluster, 'processes')
     ? runningEndpoints(await currentOverview(client, id))
@@ -237,12 +211,10 @@ async function onSaved<T>(
 }
 
 function atAddresses<T>(
-  { endpoints }: Addresses,
-  protectedAs: ClusterSummary | undefined,
+  { endpoints, credentials: given, protectedAs }: AtAddresses,
   command: Command<T>,
 ): Promise<T> {
   const { flags } = command;
-  const given = etcdCredentials(flags, endpoints);
   const access = { endpoints, tls: tlsOf(given), user: given.user };
   const route = {
     endpoints: flags.endpoints,

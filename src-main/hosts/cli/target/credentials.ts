@@ -3,8 +3,8 @@
 import { resolve } from 'node:path';
 import { hasTlsScheme } from '#contract/clusters/address.ts';
 import type { AccessInput, PemInput } from '#contract/clusters/profiles.ts';
-import { type Output, UsageError } from '../output/output.ts';
-import { canPrompt, prompt } from '../prompt.ts';
+import { UsageError } from '../output/output.ts';
+import { NoPasswordError } from './password-prompt.ts';
 import type { Route } from './route.ts';
 
 export interface CredentialFlags {
@@ -34,7 +34,7 @@ export interface Credentials {
   isSecure?: true | undefined;
 }
 
-/** An empty variable counts as unset, as in etcdctl. Throws UsageError for credentials that cannot be used. */
+/** An empty variable counts as unset, as in etcdctl, and so does a password without a user. Throws UsageError. */
 export function credentialsOf(flags: CredentialFlags, env: NodeJS.ProcessEnv): Credentials {
   if (env.ETCDCTL_AUTH_JWT_TOKEN) {
     throw new UsageError('ETCDCTL_AUTH_JWT_TOKEN is not supported', 'log in with --user');
@@ -44,8 +44,9 @@ export function credentialsOf(flags: CredentialFlags, env: NodeJS.ProcessEnv): C
   if (key !== undefined && cert === undefined) {
     throw new UsageError('a key was given without its certificate', 'add --cert FILE');
   }
+  const user = flags.user ?? env.ETCDCTL_USER;
   return {
-    user: loginOf(flags.user ?? env.ETCDCTL_USER, flags.password ?? env.ETCDCTL_PASSWORD),
+    user: loginOf(user, flags.password ?? (user && env.ETCDCTL_PASSWORD)),
     ca: fileOf(flags.cacert ?? env.ETCDCTL_CACERT),
     cert,
     key,
@@ -66,9 +67,9 @@ function loginOf(user = '', password = ''): Login | undefined {
   if (colon === 0) {
     throw new UsageError('a password was given without a user', 'set ETCDCTL_USER, or add --user');
   }
-  throw new UsageError(
-    `there is no password for ${user}`,
-    'add :password, or set ETCDCTL_PASSWORD unless ETCDCTL_ENDPOINTS names another cluster',
+  throw new NoPasswordError(
+    user,
+    'add :password, or set ETCDCTL_PASSWORD unless a variable names another cluster',
   );
 }
 
@@ -117,15 +118,4 @@ export function credentialRoute(
     credentials: [...named, ...(flags.insecureSkipTlsVerify ? ['--insecure-skip-tls-verify'] : [])],
     promptsFor: hasPassword ? user?.name : undefined,
   };
-}
-
-/** As etcdctl does, prompts on a terminal for the password of a `--user` that has none. */
-export async function promptedPassword(
-  { user, password }: CredentialFlags,
-  env: NodeJS.ProcessEnv,
-  output: Output,
-): Promise<Pick<CredentialFlags, 'password'>> {
-  const isMissing = user !== undefined && !user.includes(':') && !password && !env.ETCDCTL_PASSWORD;
-  const typed = isMissing && canPrompt() && (await prompt(`Password of ${user}: `, output, true));
-  return typed ? { password: typed } : {};
 }

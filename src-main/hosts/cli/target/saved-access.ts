@@ -12,8 +12,12 @@ import { withDataFolder } from '../data-folder.ts';
 import { Deadline } from '../deadline.ts';
 import { type Output, UsageError } from '../output/output.ts';
 import { type Credentials, type Login, tlsOf } from './credentials.ts';
+import { lacksPassword } from './login.ts';
 
 const SAVE_TIMEOUT_MS = 5_000;
+
+const UNKNOWN_PASSWORD_HINT =
+  'set ETCDCTL_PASSWORD unless a variable names another cluster, or RAFTDECK_PASSPHRASE_FILE if a passphrase locks it';
 
 export interface AccessRequest {
   client: ContractClient;
@@ -43,11 +47,7 @@ export async function separateAccess(request: AccessRequest): Promise<AccessInpu
     if (user !== undefined && (await canShareLogin(request, access, user))) return null;
     // A certificate without a user is the identity, so the saved user must not log in on top of it.
     if (user === undefined && (given.cert === undefined || cluster.user === undefined)) {
-      if (isOwn && (await lacksPassword(client, cluster))) {
-        const hint =
-          'set ETCDCTL_USER and ETCDCTL_PASSWORD, or RAFTDECK_PASSPHRASE_FILE if a passphrase locks it';
-        throw unknownPassword(cluster, hint);
-      }
+      if (isOwn && (await lacksPassword(client, cluster))) throw unknownPassword(cluster);
       return null;
     }
   }
@@ -152,12 +152,10 @@ async function savePassword(
   );
 }
 
-async function lacksPassword(client: ContractClient, cluster: ClusterSummary): Promise<boolean> {
-  if (cluster.kind !== 'remote' || cluster.user === undefined) return false;
-  return !(await client.call('profiles.get', { clusterId: cluster.id })).hasPassword;
-}
-
-function unknownPassword({ user }: ClusterSummary, hint: string): CodedError<ContractErrorCode> {
+export function unknownPassword(
+  { user }: ClusterSummary,
+  hint: string = UNKNOWN_PASSWORD_HINT,
+): CodedError<ContractErrorCode> {
   return new CodedError('Unauthenticated', `the password of ${user} is not known`, { hint });
 }
 

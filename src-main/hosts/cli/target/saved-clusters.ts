@@ -1,4 +1,4 @@
-/** Decides which saved cluster a command refers to if it has no --cluster. */
+/** Decides which saved cluster a command refers to. */
 
 import { shownName } from '#common/escapes.ts';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -8,16 +8,34 @@ import { probePort } from '#supervisor/ports/ports.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { title } from '../clusters/cluster-report.ts';
 import { currentOverview, runningEndpoints } from '../clusters/cluster-state.ts';
-import { UsageError } from '../output/output.ts';
+import { findCluster, requireLocal, sharedNameWarning } from '../clusters/find-cluster.ts';
+import { type Output, UsageError } from '../output/output.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 import type { Addresses } from './address.ts';
-import { CLUSTER_VARIABLE } from './default-cluster.ts';
+import { CLUSTER_VARIABLE, defaultCluster } from './default-cluster.ts';
 import { isSameSocket } from './saved-addresses.ts';
 
 export class SeveralClustersError extends UsageError {}
 
+/** Returns the cluster in --cluster, else that in the variable, else the only one. Throws UsageError, NotFound. */
+export function namedCluster(
+  clusters: readonly ClusterSummary[],
+  client: ContractClient,
+  flags: { cluster?: string; endpoints?: string; dataDir?: string; isLocalOnly?: boolean },
+  output: Output,
+): ClusterSummary {
+  const wanted = flags.cluster ?? defaultCluster(flags);
+  if (wanted === undefined) return onlyCluster(clusters, process.env, flags.dataDir);
+  if (flags.cluster === undefined) requireDefault(clusters, wanted);
+  const found = findCluster(clusters, wanted);
+  if (flags.isLocalOnly === true) requireLocal(found, client);
+  const warning = sharedNameWarning(clusters, wanted, client);
+  if (warning !== '') output.err(warning);
+  return found;
+}
+
 /** Throws UsageError unless exactly one cluster is saved. */
-export function onlyCluster(
+function onlyCluster(
   listed: readonly ClusterSummary[],
   env: NodeJS.ProcessEnv,
   dataDir: string | undefined,
@@ -54,12 +72,13 @@ export interface AddressMatch {
 /** Returns the saved cluster at these addresses, or null. Throws UsageError if there are several, none of them `preferred`. */
 export async function clusterAt(
   { endpoints, schemeless }: Addresses,
+  clusters: readonly ClusterSummary[],
   client: ContractClient,
   preferred?: ClusterSummary,
 ): Promise<AddressMatch | null> {
   const isGiven = (url: string) => endpoints.some((given) => isSameSocket(url, given));
   const matches: AddressMatch[] = [];
-  for (const cluster of await client.call('clusters.list', {})) {
+  for (const cluster of clusters) {
     if (cluster.kind === 'test') continue;
     if (!can(cluster, 'etcd') || !cluster.endpoints.some(isGiven)) continue;
     const own = await directEndpoints(cluster, client);
@@ -83,7 +102,7 @@ export async function clusterAt(
 }
 
 /** Throws UsageError unless a cluster has the id or name in the variable, which the user may have set long ago. */
-export function requireDefault(clusters: readonly ClusterSummary[], wanted: string): void {
+function requireDefault(clusters: readonly ClusterSummary[], wanted: string): void {
   if (clusters.some(({ id, name }) => id === wanted || name === wanted)) return;
   const message = `${CLUSTER_VARIABLE} names ${shownName(wanted)}, but there is no such cluster`;
   throw new UsageError(message, 'unset it, or set it to a name from raftdeck clusters list --all');

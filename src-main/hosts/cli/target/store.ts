@@ -10,6 +10,7 @@ import { parseStoreAddress } from '#remote/stores/parse-address.ts';
 import { UsageError } from '../output/output.ts';
 import { type ConsulTarget, withConsulHost, withConsulVariables } from './consul-variables.ts';
 import { type CredentialFlags, type Credentials, credentialsOf, tlsOf } from './credentials.ts';
+import { NoPasswordError } from './password-prompt.ts';
 
 export interface StoreFlags extends CredentialFlags {
   rev?: number;
@@ -43,8 +44,7 @@ export function storeCredentials(product: StoreProduct, flags: StoreFlags): Cred
   if (password !== undefined || user.includes(':'))
     return { ...given, user: credentialsOf(flags, {}).user };
   if (ZOOKEEPER_PASSWORD) return { ...given, user: { name: user, password: ZOOKEEPER_PASSWORD } };
-  const hint = 'set ZOOKEEPER_PASSWORD, or add :password';
-  throw new UsageError(`there is no password for ${user}`, hint);
+  throw new NoPasswordError(user, 'set ZOOKEEPER_PASSWORD, or add :password');
 }
 
 export function noOldValues(product: StoreProduct): Error {

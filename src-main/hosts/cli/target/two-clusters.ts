@@ -8,7 +8,7 @@ import { type ClusterFlags, type Target, withCluster } from './cluster.ts';
 import { consulVariables } from './consul-variables.ts';
 
 /** Matches the credentials in a hint, which apply only to the first cluster. */
-const FIRST_CREDENTIALS = /--(user|cacert|cert)\b|ETCDCTL_USER/;
+const FIRST_CREDENTIALS = /--(user|cacert|cert)\b|ETCDCTL_(USER|PASSWORD)/;
 
 export interface SecondClusterFlags extends ClusterFlags {
   toCluster?: string;
@@ -34,7 +34,7 @@ export function hasSecondCluster(flags: SecondClusterFlags): boolean {
 
 /**
  * Runs `work` with both clusters, which are one connection if no second cluster is named. The second never receives the
- * first one's credentials, so the ETCDCTL_ variables apply to it only if they name its address, and the CONSUL_ ones
+ * first one's credentials, so the ETCDCTL_ variables apply to it only if the variables name it, and the CONSUL_ ones
  * only if the first is not Consul.
  */
 export function withBothClusters<T>(

@@ -69,7 +69,7 @@ export async function reasonOf(
 /** Returns a hint for errors whose fix on the command line differs from the fix in the app. */
 function hintFor({ code, message }: CodedError, { tls, user }: AccessInput): string | null {
   if (code === 'Unauthenticated') {
-    return 'pass a valid user in --user, or in ETCDCTL_USER and ETCDCTL_PASSWORD unless ETCDCTL_ENDPOINTS names another cluster';
+    return 'pass a valid user in --user, or in ETCDCTL_USER and ETCDCTL_PASSWORD unless a variable names another cluster';
   }
   if (code === 'FailedPrecondition' && /passphrase/.test(message)) {
     return 'set RAFTDECK_KEY_PASSPHRASE';

@@ -1,6 +1,7 @@
 /** Builds every client TLS context, so that etcd, the Kubernetes API server and proxies are trusted by the same rules. */
 import { readFileSync } from 'node:fs';
 import tls, { type SecureContext, type SecureContextOptions } from 'node:tls';
+import { systemBundle } from '#certificates/system-bundle.ts';
 import { pemBlocks } from './pem.ts';
 
 /** The algorithms that Go servers sign with. The defaults of Electron's BoringSSL lack Ed25519 and P-521. */
@@ -27,12 +28,9 @@ export function clientTlsContext(
   return secure;
 }
 
-/**
- * Returns the CAs that Node lacks. Node reads SSL_CERT_FILE only on Linux, and NODE_EXTRA_CA_CERTS only at its start, after
- * which the packaged app restores that variable.
- */
+/** Returns the CAs that Node lacks. They include NODE_EXTRA_CA_CERTS, which the packaged app restores only after its start. */
 function systemAuthorities(env: NodeJS.ProcessEnv): string[] {
-  const files = [env.SSL_CERT_FILE, env.NODE_EXTRA_CA_CERTS];
+  const files = [systemBundle(env), env.NODE_EXTRA_CA_CERTS];
   const all = [...tls.getCACertificates('system'), ...files.flatMap(certificatesIn)];
   const unwrapped = (pem: string) => pem.replace(/\s+/g, '');
   const missing = new Map(all.map((pem) => [unwrapped(pem), pem]));

@@ -5,6 +5,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import tls from 'node:tls';
 import { errorMessage } from '#base/errors.ts';
+import { systemBundle } from '#certificates/system-bundle.ts';
 import { databaseMessage } from '#messages/database.ts';
 import { Misconfigured } from '../errors.ts';
 import { TLS_FILES, userFile } from './files.ts';
@@ -64,10 +65,10 @@ function trustOf(settings: ConnectionSettings): tls.SecureContextOptions | undef
   throw new Misconfigured(databaseMessage('noRootCert', { file }), databaseMessage('addRootCert'));
 }
 
-/** Node.js reads SSL_CERT_FILE only on Linux. If the system has no authorities, those of Node.js apply. */
-function systemTrust({ SSL_CERT_FILE = '' }: NodeJS.ProcessEnv): tls.SecureContextOptions {
-  const ca = [...tls.getCACertificates('system'), ...readExisting([SSL_CERT_FILE])];
-  return ca.length > 0 || SSL_CERT_FILE ? { ca } : {};
+/** If the system has no authorities, those of Node.js apply. */
+function systemTrust(env: NodeJS.ProcessEnv): tls.SecureContextOptions {
+  const ca = [...tls.getCACertificates('system'), ...readExisting([systemBundle(env) ?? ''])];
+  return ca.length > 0 || env.SSL_CERT_FILE ? { ca } : {};
 }
 
 function clientCertificateOf(settings: ConnectionSettings): tls.SecureContextOptions {

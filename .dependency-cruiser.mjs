@@ -9,7 +9,6 @@ const ANYWHERE = main(
   'base/duration.ts',
   'base/message.ts',
   'base/text-encoding.ts',
-  'base/yaml-keys.ts',
   'postgres/',
 );
 const COMMON = main('common/', 'contract/');
@@ -37,7 +36,7 @@ const FOLDERS = [
     ['@msgpack/msgpack'],
   ],
   // The parsers are large, so the window imports this folder only dynamically.
-  ['src-main/common/values/tree/', COMMON, ['diff', 'js-yaml', 'toml-eslint-parser']],
+  ['src-main/common/values/tree/', COMMON, ['diff', 'js-yaml', 'smol-toml', 'toml-eslint-parser']],
 
   [
     'src-main/node/',

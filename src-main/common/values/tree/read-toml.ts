@@ -1,114 +1,148 @@
-/** Reads TOML 1.1. The parser's syntax tree is used, because it has the lines, the comments and every digit. */
-import { type AST, parseTOML } from 'toml-eslint-parser';
+/**
+ * Reads TOML 1.1. A parser validates the text, but returns neither lines, comments nor every digit, so the valid text is
+ * then scanned for those. A parser with a syntax tree has them, and takes five times as long.
+ */
+import { parse } from 'smol-toml';
+import { parseTOML } from 'toml-eslint-parser';
 import { createNode, MAX_DEPTH, type Parsed, type ValueNode } from './tree.ts';
 
-type Path = (string | number)[];
+const STRING =
+  /"""[^"\\]*(?:(?:\\.|"(?!""))[^"\\]*)*"{3,5}|'''.*?'{3,5}|"[^"\\]*(?:\\.[^"\\]*)*"|'[^']*'/sy;
+const BARE_NAME = /[\w-]+/y;
+/** A number, a boolean or a date, which may have a space before its time. */
+const LITERAL = /[\w.:+-]+(?: \d[\w.:+-]+)?/y;
+const COMMENT = /#[^\n]*/y;
 
-/**
- * Throws if the text is invalid. The parser is four times as fast on one table at a time, whose syntax tree is soon
- * garbage. It gets the entire text if that fails, as it does for a line in a list that starts with a bracket.
- */
+/** Throws if the text is invalid. */
 export function readToml(text: string): Parsed {
-  const tables = text.split(/(?<=\n)(?=\[)/);
-  if (tables.length === 1) return new TomlReader().read(tables);
-  try {
-    return new TomlReader().read(tables);
-  } catch {
-    return new TomlReader().read([text]);
-  }
+  parse(text, { integersAsBigInt: 'asNeeded' });
+  return new TomlScanner(text).read();
 }
 
-class TomlReader {
-  readonly #root = createNode('map', 1);
-  readonly #members = new Map<ValueNode, Map<string | number, ValueNode>>();
-  /** The nodes that an assignment has created, unlike a table's header. */
-  readonly #assigned = new Set<ValueNode | undefined>();
-  /** The part that is being read, and the number of lines before it. */
-  #text = '';
-  #linesBefore = 0;
+/** Builds the tree of a valid text. */
+class TomlScanner {
+  readonly #text: string;
+  readonly #comments: ValueNode[] = [];
+  /** The members of the maps that a dotted name or a header may extend. */
+  readonly #members = new Map<ValueNode, Map<string, ValueNode>>();
+  #at = 0;
+  #line = 1;
 
-  read(parts: readonly string[]): Parsed {
-    const notes: ValueNode[] = [];
-    for (const part of parts) {
-      this.#text = part;
-      const { body, comments } = parseTOML(part);
-      for (const source of body[0].body) {
-        if (source.type === 'TOMLKeyValue') this.#assign(this.#root, [source], 0);
-        else {
-          const path = parts.length === 1 ? source.resolvedKey : this.#resolve(source);
-          const table = this.#insert(this.#root, path, this.#readNode(source, path.length));
-          this.#assign(table, source.body, path.length);
-        }
-      }
-      for (const { loc, value } of comments)
-        notes.push(createNode('text', this.#linesBefore + loc.start.line, `#${value.trimEnd()}`));
-      this.#linesBefore += part.split('\n').length - 1;
-    }
-    return { documents: [this.#root], comments: notes };
+  constructor(text: string) {
+    this.#text = text;
   }
 
-  /** Returns the path of a new table. Throws if it may conflict with an earlier part, which only the parser can judge. */
-  #resolve({ key, kind }: AST.TOMLTable): Path {
-    const path: Path = [];
-    let node: ValueNode | undefined = this.#root;
-    for (const name of namesOf(key)) {
-      if (node?.kind === 'list') {
-        path.push(node.children.length - 1);
-        node = node.children.at(-1);
-      }
-      path.push(name);
-      node = node && this.#members.get(node)?.get(name);
-      if (node && this.#assigned.has(node)) throw new Error('the table extends a value');
+  read(): Parsed {
+    const root = createNode('map', 1);
+    let [table, depth] = [root, 0];
+    while (this.#peek() !== '') {
+      if (this.#skip('[')) [table, depth] = this.#readHeader(root);
+      else this.#readPair(table, depth);
+      if (table !== root) table.lastLine = this.#line;
     }
-    if (node && (kind !== 'array' || node.kind !== 'list')) throw new Error('the table exists');
-    return kind === 'array' ? [...path, node?.children.length ?? 0] : path;
+    return { documents: [root], comments: this.#comments };
   }
 
-  /** Adds a node below `table`, and creates the containers on its path. */
-  #insert(table: ValueNode, path: Path, node: ValueNode): ValueNode {
-    return path.reduce((parent: ValueNode, step, i) => {
-      const known = this.#members.getOrInsertComputed(parent, () => new Map());
-      const kind = typeof path[i + 1] === 'number' ? 'list' : 'map';
-      const existing = known.get(step);
+  /** Returns the table that the following pairs belong to, and its depth. */
+  #readHeader(root: ValueNode): [table: ValueNode, depth: number] {
+    const isItem = this.#skip('[');
+    const names = this.#readNames();
+    this.#at += isItem ? 2 : 1;
+    const table = createNode('map', this.#line);
+    if (!isItem) return [this.#insert(root, names, table), names.length];
+    const list = { ...createNode('list', this.#line), isImplicit: true };
+    this.#insert(root, names, list).children.push(table);
+    return [table, names.length + 1];
+  }
+
+  #readPair(table: ValueNode, depth: number): void {
+    const names = this.#readNames();
+    this.#skip('=');
+    this.#insert(table, names, this.#readValue(depth + names.length));
+  }
+
+  /** Adds a node and the maps on its path, unless they exist. A path continues in the last item of a list. */
+  #insert(table: ValueNode, names: readonly string[], node: ValueNode): ValueNode {
+    return names.reduce((container, name, i) => {
+      const parent = (container.kind === 'list' && container.children.at(-1)) || container;
+      const members = this.#members.getOrInsertComputed(parent, () => new Map());
+      const existing = members.get(name);
       if (existing) return existing;
-      const child = i === path.length - 1 ? node : createNode(kind, node.line);
-      child.isImplicit = child !== node;
+      const child =
+        i === names.length - 1 ? node : { ...createNode('map', node.line), isImplicit: true };
+      child.name = name;
       parent.children.push(child);
-      child.name = typeof step === 'string' ? step : '';
-      known.set(step, child);
+      members.set(name, child);
       return child;
     }, table);
   }
 
-  #readNode(source: AST.TOMLContentNode | AST.TOMLTable, depth: number): ValueNode {
+  #readNames(): string[] {
+    const names: string[] = [];
+    do names.push(this.#isAtString() ? this.#readString() : this.#take(BARE_NAME));
+    while (this.#skip('.'));
+    if (names.length > MAX_DEPTH) throw new Error('the name is nested too deeply');
+    return names;
+  }
+
+  #readValue(depth: number): ValueNode {
     if (depth > MAX_DEPTH) throw new Error('the value is nested too deeply');
-    const node = createNode('map', this.#linesBefore + source.loc.start.line);
-    node.lastLine = this.#linesBefore + source.loc.end.line;
-    if (source.type === 'TOMLValue') {
-      node.isQuoted = source.kind === 'string';
-      node.kind = node.isQuoted ? 'text' : 'literal';
-      node.value = source.kind === 'string' ? source.value : this.#text.slice(...source.range);
-    } else if (source.type === 'TOMLArray') {
+    const isQuoted = this.#isAtString();
+    const node = createNode(isQuoted ? 'text' : 'literal', this.#line);
+    node.isQuoted = isQuoted;
+    if (isQuoted) node.value = this.#readString();
+    else if (this.#skip('[')) {
       node.kind = 'list';
-      node.children = source.elements.map((one) => this.#readNode(one, depth + 1));
-    } else if (source.type === 'TOMLInlineTable') this.#assign(node, source.body, depth);
+      for (; !this.#skip(']'); this.#skip(',')) node.children.push(this.#readValue(depth + 1));
+    } else if (this.#skip('{')) {
+      node.kind = 'map';
+      for (; !this.#skip('}'); this.#skip(',')) this.#readPair(node, depth);
+    } else node.value = this.#take(LITERAL);
+    node.lastLine = this.#line;
     return node;
   }
 
-  #assign(table: ValueNode, pairs: AST.TOMLKeyValue[], depth: number): void {
-    for (const { key, value } of pairs) {
-      const path = namesOf(key);
-      this.#insert(table, path, this.#readNode(value, depth + path.length));
-      this.#assigned.add(this.#members.get(table)?.get(path[0] ?? ''));
+  #isAtString(): boolean {
+    const next = this.#peek();
+    return next === '"' || next === "'";
+  }
+
+  #readString(): string {
+    const source = this.#take(STRING);
+    if (!/[\\\n]|^(?:"""|''')/.test(source)) return source.slice(1, -1);
+    this.#line += source.split('\n').length - 1;
+    return parse(`text = ${source.replaceAll('\r\n', '\n')}`).text as string;
+  }
+
+  /** Passes whitespace and comments, and returns the next character. */
+  #peek(): string {
+    for (;;) {
+      const next = this.#text.charAt(this.#at);
+      if (next === '\n') this.#line++;
+      if (next === ' ' || next === '\n' || next === '\t' || next === '\r') this.#at++;
+      else if (next !== '#') return next;
+      else this.#comments.push(createNode('text', this.#line, this.#take(COMMENT).trimEnd()));
     }
+  }
+
+  /** Passes the next character if it is `sign`, and returns whether it was. */
+  #skip(sign: string): boolean {
+    const isNext = this.#peek() === sign;
+    if (isNext) this.#at++;
+    return isNext;
+  }
+
+  /** Throws at a byte order mark, which the parser allows although the standard does not. */
+  #take(token: RegExp): string {
+    const start = this.#at;
+    token.lastIndex = start;
+    if (!token.test(this.#text)) throw new Error('a character is unexpected');
+    this.#at = token.lastIndex;
+    return this.#text.slice(start, this.#at);
   }
 }
 
-function namesOf({ keys }: AST.TOMLKey): string[] {
-  return keys.map((one) => (one.type === 'TOMLBare' ? one.name : one.value));
-}
-
-/** Returns null if the text is nested too deeply for the parser. */
+/** Uses the slower parser, which knows both versions. Returns null if the text is nested too deeply for it. */
 export function isValidToml(text: string, tomlVersion: '1.0' | '1.1' = '1.1'): boolean | null {
   try {
     parseTOML(text, { tomlVersion });

@@ -2,6 +2,7 @@
 import { idToHex } from '#base/bytes.ts';
 import { sleep, systemClock } from '#base/clock.ts';
 import { seededRandom } from '#base/prng.ts';
+import { drawOrdinaryValues } from '#common/values/testing/ordinary-values.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { CompanyActivity, TTL_SECONDS } from '#services/sample/activity.ts';
 import { type CompanySize, describeCompany, LOCK_NAME } from '#services/sample/company.ts';
@@ -30,6 +31,24 @@ export const KEYS = {
   changing: `${HOME}/payments-gateway/logging.yaml`,
   lock: LOCK_NAME,
 } as const;
+
+const ORDINARY = drawOrdinaryValues(seededRandom(1));
+export const RELEASE_FOLDER = `${HOME}/user-profile/release/`;
+/** The keys of `RELEASE_FOLDER`. Their values have the IDs that real applications store, which look like passwords. */
+export const RELEASE_VALUES = new Map(
+  Object.entries({
+    'build.env': '/releases/web/build.env',
+    commit: '/releases/web/commit',
+    'current.json': '/releases/web/current',
+    image: '/releases/web/image',
+    'job.json': '/releases/web/job',
+    leader: '/election/controller/1',
+    'limits.json': '/llm/chat',
+    'lock.toml': '/releases/web/lock.toml',
+    'node.json': '/calico/resources/v3/nodes/1',
+    'values.yaml': '/releases/web/values.yaml',
+  }).map(([name, source]) => [RELEASE_FOLDER + name, ORDINARY[source] as string]),
+);
 
 export interface CompanyOptions {
   /** About 4,000 keys, which is the default, or about 200. */
@@ -71,6 +90,11 @@ export async function openCompany(
       const success = createOps(company.keys.slice(i, i + KEYS_PER_TXN));
       createRevisions.push((await etcd.txn({ success })).header?.revision ?? 0);
     }
+    await Promise.all(
+      [...RELEASE_VALUES].map(([key, value]) =>
+        etcd.put({ key: Buffer.from(key), value: Buffer.from(value) }),
+      ),
+    );
     await keys.writeHistory(company.keys);
     await activity.open();
     await activity.step();

@@ -10,6 +10,11 @@ const IN_NAME = new RegExp(`${WORDS}|${CHINESE_WORDS}|(?:^|[-_./])pass$|[-_.]key
 /** A boolean, or a number that is too short for a credential. */
 const TRIVIAL = '(?:true|false|on|off|yes|no|null|\\d{1,5}[a-z]{0,2})';
 const TRIVIAL_VALUE = new RegExp(`^(?:${TRIVIAL}|.?)$`, 'i');
+const TRIVIAL_TEXT = new RegExp(`^${TRIVIAL}\\s*$`, 'i');
+/** An optional quote, which may be escaped. */
+const QUOTE = String.raw`(?:\\?["'])?`;
+/** The rest of a field with a trivial value, up to the end of that value. A name with digits may be a credential itself. */
+const TRIVIAL_FIELD = String.raw`[a-z_-]{0,100}${QUOTE} *[:=>：＝] *${QUOTE}${TRIVIAL}${QUOTE}(?:[,;]? *(?![^\r\n])|,[ "\\]|\\n| *\}|</| #)`;
 /** An address without a query or a path that could be a token, a file, and a reference to a variable. */
 const PLAIN_VALUE =
   /^["']?(?:https?:\/\/[\w.:-]+(?:\/[a-z._-]*|\/v\d)*|(?:\/[a-z\d._-]+){2,}|\$\{\w+\}|\$[A-Z_]+|[\d.]+:\d+)["']?$/;
@@ -20,13 +25,15 @@ const MENTION_IN_PATH = new RegExp(`${HINTS}(?:$|[.[])`, 'i');
 const SETTING_NAME =
   /(?:type|kind|mode|method|provider|backend|driver|mechanism|scheme|strategy|algorithm|header|issuer|audience|realm|scopes?|roles?|user|name|host|domain|ur[il]|endpoint|path|file|image|version|level|policy|site|timeout|ttl|enabled)$/i;
 /** The start of a value that is not trivial, a file, a variable or a block. */
-const NOT_PLAIN = `(?!["']?(?:${TRIVIAL}(?![^\\s"',;])|/[a-z]+/|\\$\\{))[^\\s{]`;
+const NOT_PLAIN = `(?!["']?(?:${TRIVIAL}(?![^\\s"',;}])|/[a-z]+/|\\$\\{))[^\\s{]`;
 const MENTIONS_IN_TEXT = [
   // A word with a value after it, unless it is in a sentence or ends the path of a URL.
   new RegExp(
     `${HINTS}(?<!(?:\\b(?:your|the|an?) |/)[\\w.-]{1,40})(?:\\\\?["']? *[:=](?!\\d) *|[ \\t]+)${NOT_PLAIN}`,
     'i',
   ),
+  // An argument of a call or a subscript, as in `define('DB_PASSWORD', 'x')` and `$cfg['password'] = 'x'`.
+  new RegExp(`${HINTS}["'](?:(?<=\\([^()[{\\n]{1,100}) *,|\\] *=) *(?=["'][^"'])${NOT_PLAIN}`, 'i'),
   // A flag in a list of arguments.
   new RegExp(`--[\\w.-]{0,40}?${HINTS}(?:["']?,|\\n *-) *${NOT_PLAIN}`, 'i'),
   // A block of credentials, as in HCL.
@@ -41,15 +48,30 @@ const RANDOM = '(?=\\S{0,100}\\d)(?=\\S{0,100}[a-z])(?!["\']?https?\\\\?:)\\S{6}
 const RANDOM_VALUE = new RegExp(`^${RANDOM}`, 'i');
 /** The parts of an item such as `{name: DB_PASSWORD, value: …}`, and the text between them, which starts no other item. */
 const ITEM_NAME = `(?:name|key|id)\\\\?["']?\\s*[:=][\\s|>-]*\\\\?["']?[\\w./-]{0,100}?(?:${WORDS}|${CHINESE_WORDS}|(?:(?<![a-z])(?:pass|authorization)|_key)\\b)`;
-const ITEM_VALUE = `value\\\\?["']?\\s*[:=]`;
+const ITEM_VALUE = `value(?!${TRIVIAL_FIELD})${QUOTE}\\s*[:=]`;
 const IN_ITEM = '(?:(?!name)[^{}]){0,300}?';
+/** The closing tag of an XML element has no value after it. */
+const NOT_CLOSING = '(?<!</[\\w.-]{1,100})';
 const IN_TEXT = [
   // A field with such a name. Chinese text may have a full-width colon or equals sign.
-  new RegExp(`(?:${WORDS})[\\w-]{0,100}\\\\?["']?\\s*[:=>：＝]`, 'i'),
-  new RegExp(`(?:${CHINESE_WORDS})[\\p{L}\\d_()（）-]{0,20}\\\\?["'”」]?\\s*[:=>：＝]`, 'u'),
-  // A host or an image that is called `auth` has a port or a version, and a setting such as `allow_empty_key` is trivial.
-  /(?<![a-z])(?:pass|auth(?!:v?\d+(?![^\s"./]))|authorization)\\?["']?\s*[:=>]/i,
-  new RegExp(`_key(?<!</[\\w.-]{1,100})\\\\?["']?\\s*[:=>](?! *${TRIVIAL}(?![^\\s<,}]))`, 'i'),
+  new RegExp(
+    `(?:${WORDS})(?!${TRIVIAL_FIELD})${NOT_CLOSING}[\\w-]{0,100}${QUOTE}\\s*[:=>：＝]`,
+    'i',
+  ),
+  new RegExp(
+    `(?:${CHINESE_WORDS})(?![\\p{L}]{0,20}${TRIVIAL_FIELD})[\\p{L}\\d_()（）-]{0,20}\\\\?["'”」]?\\s*[:=>：＝]`,
+    'u',
+  ),
+  // A host or an image that is called `auth` has a port or a version.
+  new RegExp(
+    `(?:(?<![a-z])(?:pass|auth(?!:v?\\d+(?![^\\s"./]))|authorization)|_key${NOT_CLOSING})(?!${TRIVIAL_FIELD})${QUOTE}\\s*[:=>]`,
+    'i',
+  ),
+  // A password may be a PIN.
+  new RegExp(
+    `(?:passw(?:or)?d|pwd|_pass|密[码碼])(?:${QUOTE},?\\s*${QUOTE}value)?${QUOTE} *[:=>：＝] *${QUOTE}\\d{4}`,
+    'i',
+  ),
   // A Kubernetes Secret that is stored as YAML is not decoded.
   /^kind: Secret\s*$/m,
   // A section or a group of properties with such a name.
@@ -75,7 +97,13 @@ const MAX_TOKEN_CHARS = 16 * 1024;
 
 /** Guesses from the key's name and a part of its value, in any spelling, whether the value holds a credential. */
 export function mayBeCredential(key: Uint8Array, text: string): boolean {
-  return IN_NAME.test(nameOf(key)) || showsCredential(text);
+  return isNamedByKey(key, text) || showsCredential(text);
+}
+
+/** Returns whether the name of a key says that this value is a credential. A trivial value is judged like a field. */
+export function isNamedByKey(key: Uint8Array, text: string): boolean {
+  const name = nameOf(key);
+  return IN_NAME.test(name) && (!TRIVIAL_TEXT.test(text) || showsCredential(`${name}: ${text}`));
 }
 
 /** Like `mayBeCredential`, for a text alone. */

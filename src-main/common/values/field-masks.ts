@@ -4,7 +4,7 @@
  *
  * 1. A sensitive path or value is masked.
  * 2. So is a scalar or a line whose own path or text mentions a credential.
- * 3. In what remains, `hidden-words.ts` hides the words that look generated, and the copies of credentials.
+ * 3. In what remains, `hidden-words.ts` hides the copies of credentials, and in text the words that look generated.
  *
  * The results are the names that a masked row may show, which can be none, or null if the change is not masked.
  */

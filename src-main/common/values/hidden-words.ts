@@ -1,8 +1,11 @@
 /**
- * Finds the words that a row prints as `•••`: those that look generated, the passwords of well-known commands, and the
- * copies of a credential.
+ * Finds the words that a row prints as `•••`: the passwords of well-known commands, the copies of a credential, and the
+ * words that look generated.
  *
  *     mysqldump -uroot -pXk29fjQ7pLm4 shop    is printed as    mysqldump -uroot -p••• shop
+ *
+ * A commit hash, a job ID and a pod's name look generated too. So a value with a name is judged only by that name, and
+ * the look of a word counts only in lines of text, or if the value has a credential.
  */
 import { isPlainValue, mentionsCredential, showsCredential } from './credentials.ts';
 
@@ -12,13 +15,17 @@ export const MIN_COPY_CHARS = 6;
 const MIN_GENERATED_CHARS = 8;
 /** A hexadecimal word of this length is more likely a short commit ID than a credential. */
 const MAX_SHORT_HEX_CHARS = 12;
-/** The start of a longer hexadecimal word stays, so that two digests can be distinguished. */
-const KEPT_HEX_CHARS = 6;
 /** The share of a name in camel case that consists of real words. */
 const MIN_WORD_SHARE = 0.7;
 
-/** The group is a word, with the symbols that passwords have inside. Escapes are skipped. */
-const WORD = /%[\da-f]{2}|\\(?:u[\da-f]{4}|x[\da-f]{2}|.)|([a-z\d]+(?:[!#$^*~]+[a-z\d]+)*)/gi;
+/** The symbols that passwords have inside, unless they start a host, a digest, a parameter or an escape of a URL. */
+const SYMBOLS = String.raw`(?!@(?:[a-z]{2,}\d*\b|\d+\.)|&\w+=|%[\dA-F]{2})[!#$^*~@&%]+`;
+const WORD = new RegExp(String.raw`[A-Za-z\d]+(?:${SYMBOLS}[A-Za-z\d]+)*`, 'g');
+/** JSON, which may be truncated, and a value of one word, which its key names. */
+const NAMED_TEXT = /^\s*(?:\{\s*["}]|\[\s*[[{"]|\S*\s*$)/;
+/** A line with a field or an item of YAML or TOML, or with a variable. The names in INI and properties may be users. */
+const NAMED_LINE =
+  /^[ \t]*(?:- |(?:"[^"\n]*"|\S+):[ \t]|[\w."-]+ += ["'[{]|"[^"\n]*",?\s*$|(?:export )?[A-Z][A-Z\d_]*=)/;
 /** The characters that join the words of a token in base64. */
 const JOINER = /^[+/._-]{1,2}$/;
 const PARTS = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+/g;
@@ -26,10 +33,9 @@ const PARTS = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+/g;
 const QUANTITY =
   /^(?:\d+(?:[a-z]{1,4}|seconds|minutes|hours|xlarge|[KMGTP]i?B?)?|(?:\d+[dhms]s?)+|X[a-z]{2}\d+[kmgKMG]|P[\dTYMWDHS]+|v\d+(?:(?:alpha|beta|rc)\d+)?|\d+T\d+Z?)$/;
 const HEX = /^(?:0x|g)?(?:[\da-f]+|[\dA-F]+)$/;
-/** The start of a word that can be pronounced, and the letters that no such word has. */
+/** The start of a word that can be pronounced. */
 const FIRST_SYLLABLE =
   /^(?:[bcfgp][lr]|[dtw]r|[cpstw]h|thr|s[ckpt]r?|s[lmnw]|sch|spl|tw|[a-z])?[aeiouy]/;
-const UNPRONOUNCEABLE = /[^aeiouy]{5}|q[^u]|[jvxz][^aeiouycpt]/;
 const ABBREVIATION =
   /^(?:aes|api|aws|db|dns|gc|gcm|grpc|https?|id|in|io|ip|is|jdbc|json|jvm|jwt|ms|of|on|by|rpc|rsa|sha|sql|ssl|tcp|tls|to|ttl|ur[il]|utf|xml)$/;
 /** The text around the name of a host, a class or another thing. */
@@ -66,6 +72,8 @@ export interface Surroundings {
   credentials: readonly string[];
   /** Returns whether the value has any credential. It is called only if necessary, because it reads all the text. */
   hasCredential: () => boolean;
+  /** Whether every word has a name. Otherwise that depends on its line. */
+  hasNames: boolean;
 }
 
 export function surroundingsOf(texts: readonly string[]): Surroundings {
@@ -76,7 +84,16 @@ export function surroundingsOf(texts: readonly string[]): Surroundings {
   let result: boolean | undefined;
   const hasCredential = () =>
     (result ??= texts.some((text) => showsCredential(text) || mentionsCredential(text)));
-  return { credentials: [...new Set(credentials)], hasCredential };
+  const hasNames = texts.every(isNamedText);
+  return { credentials: [...new Set(credentials)], hasCredential, hasNames };
+}
+
+export function isNamedText(value: string): boolean {
+  return NAMED_TEXT.test(value);
+}
+
+export function isNamedLine(line: string): boolean {
+  return NAMED_LINE.test(line);
 }
 
 function matchPlaces(text: string): RegExpExecArray[] {
@@ -89,7 +106,23 @@ export function hideWords(text: string, value = text): string {
 }
 
 /** Returns the hidden parts of a text, in order and without overlaps. */
-export function findHidden(text: string, { credentials, hasCredential }: Surroundings): Span[] {
+export function findHidden(text: string, surroundings: Surroundings): Span[] {
+  const { credentials, hasCredential, hasNames } = surroundings;
+  const known = findKnown(text, credentials);
+  // Without this, the `p` of `-pSECRET` would be hidden as a part of the password's word.
+  const rest = replaceSpans(text, known, ([start, end]) => ' '.repeat(end - start));
+  const guessed = findGenerated(rest, hasCredential).filter(
+    ([start]) => !(hasNames || isNamedLine(lineAt(text, start))) || hasCredential(),
+  );
+  return joinSpans([...known, ...guessed]);
+}
+
+function lineAt(text: string, at: number): string {
+  return text.slice(text.lastIndexOf('\n', at) + 1).split('\n', 1)[0] ?? '';
+}
+
+/** Returns the hidden parts that are no guess from a word's look: passwords in commands and URLs, and copies of `credentials`. */
+export function findKnown(text: string, credentials: readonly string[]): Span[] {
   const known: Span[] = matchPlaces(text).flatMap(({ 1: password = '', indices }) =>
     isPlainValue(password) && !/^\d/.test(password) ? [] : [indices?.[1] as Span],
   );
@@ -98,9 +131,7 @@ export function findHidden(text: string, { credentials, hasCredential }: Surroun
       for (let at = text.indexOf(copy); at >= 0; at = text.indexOf(copy, at + copy.length))
         known.push([at, at + copy.length]);
   }
-  // Without this, the `p` of `-pSECRET` would be hidden as a part of the password's word.
-  const rest = replaceSpans(text, joinSpans(known), ([start, end]) => ' '.repeat(end - start));
-  return joinSpans([...known, ...findGenerated(rest, hasCredential)]);
+  return joinSpans(known);
 }
 
 /** Prints the part `[from, to)` of a text. A hidden word that is partly in it is printed as `•••` too. */
@@ -132,9 +163,11 @@ function joinSpans(spans: readonly Span[]): Span[] {
 }
 
 function findGenerated(text: string, hasCredential: () => boolean): Span[] {
-  const words = [...text.matchAll(WORD)].flatMap(({ 1: word, index }) =>
-    word === undefined ? [] : { word, start: index, end: index + word.length },
-  );
+  const words = [...text.matchAll(WORD)].map(({ 0: word, index }) => ({
+    word,
+    start: index,
+    end: index + word.length,
+  }));
   const spans: Span[] = [];
   /** Returns whether a word belongs to the same token as the generated word beside it. */
   const continuesToken = (at: number, step: 1 | -1): boolean => {
@@ -145,7 +178,6 @@ function findGenerated(text: string, hasCredential: () => boolean): Span[] {
   for (let at = 0; at < words.length; at++) {
     const { word, start, end } = words[at] as (typeof words)[number];
     const kind = classifyWord(word);
-    if (kind === 'digest') spans.push([start + KEPT_HEX_CHARS, end]);
     if (kind === 'numbered' && !isName(text, start, end) && hasCredential())
       spans.push([start, end]);
     if (kind !== 'generated') continue;
@@ -158,9 +190,9 @@ function findGenerated(text: string, hasCredential: () => boolean): Span[] {
 }
 
 /** A `numbered` word, such as `server001` or `Summer2024`, is as likely a name as a password. */
-function classifyWord(word: string): 'ordinary' | 'digest' | 'numbered' | 'generated' {
+function classifyWord(word: string): 'ordinary' | 'numbered' | 'generated' {
   if (word.length < MIN_GENERATED_CHARS || QUANTITY.test(word)) return 'ordinary';
-  if (HEX.test(word)) return word.length > MAX_SHORT_HEX_CHARS ? 'digest' : 'ordinary';
+  if (HEX.test(word)) return word.length > MAX_SHORT_HEX_CHARS ? 'generated' : 'ordinary';
   const parts = word.match(PARTS) ?? [];
   const names = parts.filter((part) => !/^\d/.test(part));
   const numberCount = parts.length - names.length;
@@ -174,8 +206,7 @@ function classifyWord(word: string): 'ordinary' | 'digest' | 'numbered' | 'gener
 function isRealWord(part: string): boolean {
   const word = part.toLowerCase();
   if (ABBREVIATION.test(word)) return true;
-  const isSpoken = FIRST_SYLLABLE.test(word) && !UNPRONOUNCEABLE.test(word);
-  return isSpoken && word.length >= 3 && /[a-z]/.test(part);
+  return FIRST_SYLLABLE.test(word) && word.length >= 3 && /[a-z]/.test(part);
 }
 
 function isName(text: string, start: number, end: number): boolean {

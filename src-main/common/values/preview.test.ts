@@ -70,7 +70,7 @@ it('masks a credential in another encoding, or beside binary data', () => {
 });
 
 it('hides generated words, and the copy of a password that comes after the preview', () => {
-  expect(shown('/k', 'hook: /send/Xk29fjQ7pLm4')).toBe('hook: /send/•••');
+  expect(shown('/k', 'POST /send/Xk29fjQ7pLm4')).toBe('POST /send/•••');
   expect(shown('/k', `${'a '.repeat(78)}Xk29fjQ7pLm4`)).toMatch(/a •••$/);
   expect(shown('/k', `run: a letmein\n${'n: 1\n'.repeat(99)}password: letmein`)).toMatch(
     /^run: a ••• n/,

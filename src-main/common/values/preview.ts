@@ -3,7 +3,7 @@
 import type { ValuePreview } from '#contract/values/preview.ts';
 import { isHintedByKey, mayBeCredential, mentionsCredential } from './credentials.ts';
 import { plainTextOf, textOf } from './encodings.ts';
-import { findHidden, printHidden, surroundingsOf } from './hidden-words.ts';
+import { findHidden, findKnown, printHidden, surroundingsOf } from './hidden-words.ts';
 import { withoutEscapes } from './json-strings.ts';
 import { isSensitive } from './sensitive.ts';
 
@@ -29,6 +29,14 @@ export function isMaskedInLists(key: Uint8Array, value: Uint8Array): boolean {
   const { kind } = plainPreview(key, value);
   if (kind !== 'binary') return kind === 'masked';
   return isMaskedText(key, new TextDecoder().decode(value.subarray(0, CHECKED_CHARS)));
+}
+
+/** Returns whether an open value waits for Reveal: its row is masked, or hides a word that is no guess from its look. */
+export function needsReveal(key: Uint8Array, value: Uint8Array): boolean {
+  if (isMaskedInLists(key, value)) return true;
+  const start = withoutEscapes(readableStart(value) ?? '');
+  const known = findKnown(start.slice(0, CHECKED_CHARS), surroundingsOf([start]).credentials);
+  return known.some(([at]) => at < PREVIEW_LENGTH);
 }
 
 /** Returns whether a list masks this part of a value entirely. */

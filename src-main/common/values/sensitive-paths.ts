@@ -44,13 +44,14 @@ export function findSensitivePath(
 }
 
 function findOwnName(
-  { step, parent }: Field,
+  { node, step, parent }: Field,
   leaf: ValueNode,
   isSecret: IsSecret,
   splitsNames: boolean,
 ): string | null {
   if (typeof step !== 'string') return null;
-  const isSensitive = (name: string) => isSecret(`${name.replace(/\[\d+\]/g, '')}:`);
+  const isSensitive = (name: string, value = '') =>
+    isSecret(`${name.replace(/\[\d+\]/g, '')}:${value}`);
   const parts = splitsNames ? step.split('.', MAX_NAME_PARTS) : [];
   for (let count = 1; count < parts.length; count++) {
     const group = parts.slice(0, count).join('.');
@@ -60,8 +61,14 @@ function findOwnName(
     if (!isOrdinary && isSensitive(group)) return group;
   }
   // Two names can make one, as in `api: {key: …}`.
-  const isCompound = /^key$/i.test(step) && splitsNames && isSensitive(`${parent?.step}.${step}`);
-  return isSensitive(step) || isCompound ? step : null;
+  const name = splitsNames && /^key$/i.test(step) ? `${parent?.step}.${step}` : step;
+  return isSensitive(name, trivialValueOf(node)) ? step : null;
+}
+
+/** Returns the value if it can clear a sensitive name, as in `max_tokens: 4096`, and otherwise an empty text. */
+export function trivialValueOf(node: ValueNode): string {
+  const value = isScalar(node) ? unquote(node.value) : '';
+  return isTrivial(value) ? ` ${value}` : '';
 }
 
 /**
@@ -98,8 +105,7 @@ function listItemNames({ kind, children }: ValueNode, isSecret: IsSecret): Map<V
     const label = labelsByPrefix.get(prefixOf(member));
     if (label === undefined || label === member) continue;
     const name = unquote(label.value);
-    // A limit such as `{key: max_tokens, value: 1000}` is no credential, but a password may be as simple.
-    if (isScalar(member) && isTrivial(member.value) && !/pass|pwd/i.test(name)) continue;
+    if (!isSecret(`${name}:${trivialValueOf(member)}`)) continue;
     const isVariable = VARIABLE_NAME.test(name) && /^(?:name|key)$/.test(label.name);
     if (isVariable || hasName(member, ITEM_VALUE)) names.set(member, name);
   }
@@ -107,5 +113,6 @@ function listItemNames({ kind, children }: ValueNode, isSecret: IsSecret): Map<V
 }
 
 export function unquote(value: string): string {
-  return value.replace(/^(["'])(.*)\1$/, '$2');
+  const isQuoted = value.length > 1 && (value[0] === '"' || value[0] === "'");
+  return isQuoted && value.at(-1) === value[0] ? value.slice(1, -1) : value;
 }

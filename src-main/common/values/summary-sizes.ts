@@ -9,6 +9,7 @@ export const MAX_SUMMARY_VALUE_BYTES = 64 * 1024;
 /** The summary of values up to this size takes about a millisecond in the slowest format. */
 export const MAX_CHEAP_SUMMARY_BYTES = 2 * 1024;
 export const NO_SUMMARY: CompareSummary = { left: null, right: null, lines: 0 };
+export const MASKED: CompareSummary = { ...NO_SUMMARY, isMasked: true };
 
 export function isTooLarge({ before, after }: ChangedValues): boolean {
   return Math.max(before?.length ?? 0, after?.length ?? 0) > MAX_SUMMARY_VALUE_BYTES;
@@ -19,4 +20,8 @@ export function sizeSummaryOf({ before, after }: ChangedValues): ValueSummary {
   const sizesBytes = [before, after].flatMap((value) => value?.length ?? []);
   const isSame = before === null || after === null ? before === after : equalBytes(before, after);
   return { ...NO_SUMMARY, sizesBytes, isSame };
+}
+
+export function maskedSummaryOf(values: ChangedValues): ValueSummary {
+  return { ...sizeSummaryOf(values), ...MASKED };
 }

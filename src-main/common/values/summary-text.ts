@@ -19,6 +19,7 @@ import {
 import { formatPath, nameOfLine, shortenPath } from './field-names.ts';
 import {
   findHidden,
+  isNamedLine,
   printHidden,
   type Span,
   type Surroundings,
@@ -26,14 +27,13 @@ import {
 } from './hidden-words.ts';
 import { rankOf } from './object-fields.ts';
 import { CHECKED_CHARS } from './preview.ts';
-import { NO_SUMMARY } from './summary-sizes.ts';
+import { MASKED } from './summary-sizes.ts';
 import { type Difference, isInPlace, listDifferences } from './tree/differences.ts';
 import { hasFieldNames, readTrees, type ValueTree } from './tree/read.ts';
 import { LINE_FIELD, readExactLines, readLines } from './tree/read-lines.ts';
 import { type Field, printNode } from './tree/tree.ts';
 
 const MAX_CHARS = 120;
-export const MASKED: CompareSummary = { ...NO_SUMMARY, isMasked: true };
 /** The widest row has no space for more changes after its first. */
 const MAX_OTHERS = 3;
 /** A longer common start of two values is left out, so that their difference fits into a column. */
@@ -43,6 +43,7 @@ const DATE_TIME = /^"?(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d[\d:.]*(?:Z| ?[+-][\d:]+)?)
 /** Unix time in seconds or a finer unit. It counts as a time only in a field with a name like `TIME_NAME`. */
 const UNIX_TIME = /^"?[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?"?$/;
 const TIME_NAME = /time|date|stamp|seen|beat|expir|modified|(?:at|ts|ms)$/i;
+const AT_CREDENTIAL: Surroundings = { credentials: [], hasCredential: () => true, hasNames: true };
 
 export type TextOptions = Pick<Comparison, 'kind' | 'isSecret' | 'isRedacted'>;
 type Texts = readonly [before: string, after: string];
@@ -81,7 +82,7 @@ function summarizeComparison(comparison: Comparison): CompareSummary | null {
   if (best === undefined) return null;
   // The key has a sensitive name.
   if (isSecret('')) return MASKED;
-  const surroundings = surroundingsOf(allTextsOf(comparison));
+  const surroundings = surroundingsIn(comparison);
   const [first = MASKED, ...next] = ranked
     .filter(({ part }) => part === best.part || kind !== 'object')
     .slice(0, 1 + MAX_OTHERS)
@@ -99,8 +100,21 @@ function summarizeComparison(comparison: Comparison): CompareSummary | null {
   return { ...first, lines, ...(others.length > 0 && { others }), ...(isText && { isText }) };
 }
 
-function allTextsOf({ texts, outer }: Comparison): readonly string[] {
-  return outer ? [...texts, ...outer.comparison.texts] : texts;
+function surroundingsIn({ texts, outer, kind }: Comparison): Surroundings {
+  const all = surroundingsOf(outer ? [...texts, ...outer.comparison.texts] : texts);
+  // Most Kubernetes objects mention a secret or a token, but only refer to it.
+  return kind === 'object' ? { ...all, hasCredential: () => all.credentials.length > 0 } : all;
+}
+
+/** Returns whether the changed values have names, so that their look does not count. */
+function hasNames(
+  { from, to, isComment }: Difference,
+  { trees: [{ format }] }: Comparison,
+): boolean {
+  if (isComment) return false;
+  if (format !== 'lines' && format !== 'settings') return true;
+  const nodes = [from, to].flatMap((field) => field?.node ?? []);
+  return nodes.every(({ name, value }) => isNamedLine(name ? `${name}=${value}` : value));
 }
 
 /** A move can come with hundreds of others, and many programs update a timestamp with every write. */
@@ -135,11 +149,15 @@ function describe(
   if (mask !== null) return masked(outerPath, mask);
   const [old, current, isQuoted] = printSides(change, comparison);
   const copies = listCredentials(comparison, (one) => old.includes(one) || current.includes(one));
-  const known = { ...surroundings, credentials: [...surroundings.credentials, ...copies] };
+  const known = {
+    credentials: [...surroundings.credentials, ...copies],
+    hasCredential: surroundings.hasCredential,
+    hasNames: surroundings.hasNames || hasNames(change, comparison),
+  };
   // The name shows whether a word such as `server001` is a host.
-  const hiddenIn = (text: string) => findHiddenAfter(`${shown.at(-1) ?? ''}: `, text, known);
+  const hiddenIn = (text: string) => findHiddenAfter(`${shown.at(-1) ?? ''} `, text, known);
   const label = (names: readonly string[], text: string) =>
-    cut(names.length === 0 ? text : `${printPath(names, known.credentials)}: ${text}`);
+    cut(names.length === 0 ? text : `${printPath(names, known)}: ${text}`);
   const counted = { lines: 1, ...((isComment || shown.length === 0) && { isText: true as const }) };
   if (from === undefined || to === undefined || isMoved) {
     const side = (one: Field | undefined, text: string) =>
@@ -161,9 +179,9 @@ function findHiddenAfter(lead: string, text: string, surroundings: Surroundings)
 }
 
 /** A name may be a credential too, but one such as `user002` is not. */
-function printPath(names: readonly string[], credentials: readonly string[] = []): string {
-  const surroundings = { credentials, hasCredential: () => false };
-  return formatPath(names.map((name) => printHidden(name, findHidden(name, surroundings))));
+function printPath(names: readonly string[], surroundings: Surroundings): string {
+  const print = (name: string) => printHidden(name, findHiddenAfter('name ', name, surroundings));
+  return formatPath(names.map(print));
 }
 
 /** Lines are quoted if their whitespace matters. */
@@ -187,7 +205,7 @@ function printSides(
 
 function masked(outerPath: readonly string[], names: readonly string[]): CompareSummary {
   if (names.length === 0) return MASKED;
-  return { ...MASKED, lines: 1, maskedField: printPath([...outerPath, ...names]) };
+  return { ...MASKED, lines: 1, maskedField: printPath([...outerPath, ...names], AT_CREDENTIAL) };
 }
 
 /** Compares the content of a text with several lines, such as a file in a ConfigMap. */

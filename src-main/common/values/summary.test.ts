@@ -444,10 +444,9 @@ it.each([
 it.each([
   '[db]\npassword =\nSECRET',
   'key: SECRET # secret: rotate',
-  'KEY=SECRET',
-  'clients: {SECRET: admin}',
-  'SECRET',
-  'SECRET\n',
+  'clients: {SECRET: admin}\ntoken: fixed',
+  'alice SECRET',
+  'alice SECRET\n',
 ])('hides the generated word in %j', async (text) => {
   const [before, after] = [
     text.replace('SECRET', 'Xk29fjQ7pLm4'),

@@ -9,17 +9,22 @@ import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
 import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/decoded.ts';
 import { findWriter } from '../kubernetes/field-manager.ts';
 import { printBinary } from './binary-text.ts';
-import { isHintedByKey, mayBeCredential, mentionsCredential } from './credentials.ts';
+import { isHintedByKey, isNamedByKey, mentionsCredential, showsCredential } from './credentials.ts';
 import { plainTextOf, textOf } from './encodings.ts';
 import { readableJson } from './json-strings.ts';
 import { notableFields } from './object-fields.ts';
 import { packingOf } from './packing.ts';
 import { plainPreview } from './preview.ts';
 import { isEncrypted } from './sensitive.ts';
-import { isTooLarge, MAX_SUMMARY_VALUE_BYTES, NO_SUMMARY, sizeSummaryOf } from './summary-sizes.ts';
+import {
+  isTooLarge,
+  MASKED,
+  MAX_SUMMARY_VALUE_BYTES,
+  NO_SUMMARY,
+  sizeSummaryOf,
+} from './summary-sizes.ts';
 import {
   cut,
-  MASKED,
   summarizeEnds,
   summarizeLines,
   summarizeTrees,
@@ -148,7 +153,8 @@ function summarizeContents(
   const kind = before.kind === after.kind ? before.kind : 'plain';
   const isRedacted = kind === 'object' && [before, after].every(({ decoded }) => decoded?.isMasked);
   const keys = equalBytes(before.key, after.key) ? [before.key] : [before.key, after.key];
-  const isSecret = (text: string) => !isRedacted && keys.some((key) => mayBeCredential(key, text));
+  const isNamed = keys.some((key) => texts.some((text) => isNamedByKey(key, text)));
+  const isSecret = (text: string) => !isRedacted && (isNamed || showsCredential(text));
   const options = { kind, isSecret, isRedacted };
   const isHinted = keys.some((key) => texts.some((text) => isHintedByKey(key, text)));
   if (isHinted && before.text !== after.text) return MASKED;

@@ -11,7 +11,7 @@ import RevealButton from './RevealButton.svelte';
 import { useIsHidden, useReveal } from './reveal.svelte.ts';
 
 /** Null for a key that does not exist on that side. */
-type Side = (StoredValue & { clusterId: string }) | null;
+type Side = (StoredValue & { clusterId: string; isSecret?: boolean | undefined }) | null;
 
 interface Props {
   client: ContractClient;

@@ -3,9 +3,11 @@
 import { printBinary } from '#common/values/binary-text.ts';
 import { mayBeCredential } from '#common/values/credentials.ts';
 import { textOf } from '#common/values/encodings.ts';
+import { findKnown } from '#common/values/hidden-words.ts';
 import { readableJson } from '#common/values/json-strings.ts';
-import { isMaskedInLists, wholeCharacters } from '#common/values/preview.ts';
+import { isMaskedInLists, needsReveal, wholeCharacters } from '#common/values/preview.ts';
 import { exposesSecrets } from '#common/values/sensitive.ts';
+import { plainSummaryOf } from '#common/values/summary.ts';
 import { unpackIfPossible } from '#common/values/unpack.ts';
 import type { DecodedValue, DecodeOptions, StoredValue } from '#contract/values/decoded.ts';
 import { equalBytes } from '#lib/bytes.ts';
@@ -14,7 +16,6 @@ import { toHexText } from '#lib/text/hex.ts';
 import { checkJson, indentJson } from '#lib/text/json-text.ts';
 import { splitLines } from '#lib/text/line-diff.ts';
 import type { DecoderClient } from './decoder-client.svelte.ts';
-import { hasMaskedPreview, hasMaskedSummary } from './masked-rows.ts';
 
 /** Longer values are cut, because formatting and comparing them would block the UI. */
 export const MAX_SHOWN_BYTES = 512 * 1024;
@@ -44,7 +45,7 @@ export async function decodedLines(
   decoder: DecoderClient,
   item: StoredValue,
   options: LineOptions = {},
-  hasMaskedRow: () => boolean = () => hasMaskedPreview(item),
+  hasMaskedRow: () => boolean = () => needsReveal(item.key, item.value),
 ): Promise<DecodedLines> {
   const shown = await unguardedLines(decoder, item, options);
   if (options.reveal || shown.isSensitive) return shown;
@@ -62,7 +63,10 @@ export async function decodedLines(
 function showsCredential({ key, value }: StoredValue, { lines, decoded }: DecodedLines): boolean {
   if (value.length === 0) return false;
   const text = lines.join('\n');
-  if (decoded === null) return isMaskedInLists(key, value) || mayBeCredential(key, text);
+  if (decoded === null)
+    return (
+      isMaskedInLists(key, value) || mayBeCredential(key, text) || findKnown(text, []).length > 0
+    );
   if (decoded.format !== 'kubernetes') return mayBeCredential(key, text);
   // Most objects refer to a secret or a token by name, so only the entries of a ConfigMap are checked.
   const dataAt = text.search(/^data:/m);
@@ -105,6 +109,8 @@ function isLongJson(value: Uint8Array): boolean {
 }
 
 export interface DiffSide extends StoredValue {
+  /** The value is a credential although neither it nor its key shows that, like an imported entry of a Secret. */
+  isSecret?: boolean | undefined;
   decoder: DecoderClient;
 }
 
@@ -113,6 +119,11 @@ export interface DecodedDiff extends TextDiff {
   isSame: boolean;
   /** The sides that exist, in order. */
   sides: DecodedLines[];
+}
+
+function hasMaskedSummary(before: DiffSide, after: DiffSide): boolean {
+  const { isMasked } = plainSummaryOf(after.key, { before: before.value, after: after.value });
+  return isMasked === true || before.isSecret === true || after.isSecret === true;
 }
 
 /** Compares two values as they are shown. A null side is a key that does not exist. */

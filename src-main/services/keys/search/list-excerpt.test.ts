@@ -13,7 +13,8 @@ function excerptOf(line: string, pattern: RegExp, isTyped = true): string {
 
 it.each([
   ['run: mysqldump -pletmein shop', /dump/, 'run: mysql[dump] -p••• shop'],
-  ['hook: /send/Xk29fjQ7pLm4 now', /fjQ7/, 'hook: /send/•••[fjQ7]••• now'],
+  ['POST /send/Xk29fjQ7pLm4 now', /fjQ7/, 'POST /send/•••[fjQ7]••• now'],
+  ['job: Xk29fjQ7pLm4', /fjQ7/, 'job: Xk29[fjQ7]pLm4'],
   ['run: server --auth letmein', /server/, 'masked'],
   ['host: db1', /db/, 'host: [db]1'],
 ])('hides the credentials around a match in %j', (line, pattern, excerpt) => {
@@ -21,5 +22,5 @@ it.each([
 });
 
 it('hides a generated word in the match of a regular expression', () => {
-  expect(excerptOf('hook: Xk29fjQ7pLm4', /hook.*/, false)).toBe('[hook: •••]');
+  expect(excerptOf('POST Xk29fjQ7pLm4', /POST.*/, false)).toBe('[POST •••]');
 });

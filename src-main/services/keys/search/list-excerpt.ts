@@ -1,6 +1,11 @@
 /** Applies the masks of a list to the excerpt that a search shows of a value. */
 import { contextOfExcerpt } from '#common/values/credentials.ts';
-import { findHidden, printHidden, surroundingsOf } from '#common/values/hidden-words.ts';
+import {
+  findHidden,
+  isNamedText,
+  printHidden,
+  surroundingsOf,
+} from '#common/values/hidden-words.ts';
 import { isMaskedInLists, isMaskedText } from '#common/values/preview.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
 
@@ -45,7 +50,7 @@ function locate(text: string, found: TextMatch): Excerpt {
 function withHiddenWords({ text, found, from, to }: Excerpt, isMatchTyped: boolean): TextMatch {
   const offset = Math.max(0, from - SURROUNDING_CHARS);
   const around = text.slice(offset, to + SURROUNDING_CHARS);
-  const hidden = findHidden(around, surroundingsOf([around]));
+  const hidden = findHidden(around, { ...surroundingsOf([around]), hasNames: isNamedText(text) });
   const print = (part: string, start: number) =>
     printHidden(around, hidden, start - offset, start - offset + part.length);
   return {

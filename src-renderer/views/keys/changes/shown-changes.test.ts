@@ -256,3 +256,12 @@ test('ends a confirmation whenever the edited item gets another name, but not an
   expect(staysConfirmed(file('a'), file('b', 'y'), file('c', 'y'))).toBe(false);
   expect(staysConfirmed(file('a'), file('b', 'y'), file('b', 'y', 'api'))).toBe(false);
 });
+
+test.each([
+  '{"max_tokens":LIMIT,"w":77}',
+  'max_tokens: LIMIT\nw: 77\n',
+  'max_tokens = LIMIT\nw = 77\n',
+])('shows the change of a number that is named like a credential in %j', (text) => {
+  const { fields } = review(text.replace('LIMIT', '4096'), text.replace('LIMIT', '8192'));
+  expect(fields).toEqual(['max_tokens: 4096 > 8192']);
+});

@@ -1,5 +1,6 @@
 /** Prepares another client's changes for display. It masks likely credentials, as Watch does. */
 import { mayBeCredential } from '#common/values/credentials.ts';
+import { trivialValueOf } from '#common/values/sensitive-paths.ts';
 import { type Difference, listDifferences } from '#common/values/tree/differences.ts';
 import { readTrees } from '#common/values/tree/read.ts';
 import { pathOfLine } from '#common/values/tree/read-lines.ts';
@@ -61,7 +62,10 @@ export function describeChanges(key: Uint8Array, { baseText, text }: HeldVersion
     const field = (to ?? from) as Field;
     const path = isComment || isLines ? pathOfLine(field.node) : pathOf(field);
     // The names below a field such as `tokens` may be secrets themselves.
-    const secretAt = path.findIndex((name) => mayBeCredential(NO_KEY, `${name.split('[')[0]}:`));
+    const secretAt = path.findIndex((name, i) => {
+      const value = i === path.length - 1 && !isLines ? trivialValueOf(field.node) : '';
+      return mayBeCredential(NO_KEY, `${name.split('[')[0]}:${value}`);
+    });
     const isMasked = secretAt >= 0 || isSecret(from, baseLines) || isSecret(to, lines);
     const isItemMoved = isMoved && from?.node.value === to?.node.value;
     const firstWord = /\w+/.exec(field.node.value)?.[0] ?? '';
@@ -101,9 +105,10 @@ function mayBePartOfCredential(field: Field, isLine: boolean): boolean {
 
 function showsCredential(key: Uint8Array, { node }: Field, line: string): boolean {
   const printed = `${node.name} ${printNode(node, Number.POSITIVE_INFINITY)}`;
-  const source = [...headingsOf(node).map(({ value }) => value), printed, line].join('\n');
+  const field = [...headingsOf(node).map(({ value }) => value), printed].join('\n');
   // The second spelling finds `password x` and `name="password" value="x"`.
-  return mayBeCredential(key, `${source}\n${source.replace(/["'\s]+/g, ':')}`);
+  const spellings = [field, line].flatMap((text) => [text, text.replace(/[:="'\s]+/g, ':')]);
+  return spellings.some((text) => mayBeCredential(key, text));
 }
 
 function shorten({ node }: Field, other: Field | undefined): string {

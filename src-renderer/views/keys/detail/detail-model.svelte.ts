@@ -1,5 +1,4 @@
-import { textPreview } from '#common/values/preview.ts';
-import { hasMaskedPreview } from '#components/values/masked-rows.ts';
+import { needsReveal, textPreview } from '#common/values/preview.ts';
 import { Reveal } from '#components/values/reveal.svelte.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
@@ -63,7 +62,7 @@ export class DetailModel {
   readonly #isCredential: boolean = $derived.by(() => {
     const { stored, decoded, isSensitive } = this.decoding;
     if (stored === null || isSensitive) return false;
-    if (decoded === null) return hasMaskedPreview(stored);
+    if (decoded === null) return needsReveal(stored.key, stored.value);
     return (
       decoded.format === 'protobuf' && textPreview(stored.key, decoded.text ?? '').kind === 'masked'
     );

@@ -68,7 +68,7 @@ export const KEY_TRANSFER_CALLS = {
   /** Returns both values of a key whose summary the last preview has deferred; null for any other key. */
   'keys.importValues': {
     input: inCluster({ id: importId, key: keyBytes }),
-    output: gives<ChangedValues | null>(),
+    output: gives<ImportedValues | null>(),
     effect: 'app',
   },
   'keys.importClose': {
@@ -154,6 +154,11 @@ export interface ImportSample {
   what: 'add' | 'change' | 'conflict';
   /** The change from the current value to the one in the file, or the start of a new value. It is absent if it is deferred. */
   summary?: ValueSummary;
+}
+
+export interface ImportedValues extends ChangedValues {
+  /** The file shows that the values are credentials, although they and their key may not. */
+  isSecret: boolean;
 }
 
 /** One way to read a file. */

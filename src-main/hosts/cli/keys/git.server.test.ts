@@ -104,6 +104,17 @@ describe.runIf(hasEtcd)('a prefix that is kept in a file', () => {
     expect(etcdctl('--endpoints', other.address, 'get', `${prefix}added`)).toContain('elsewhere');
   });
 
+  it('prints no entry of a Secret in a dry import, and no value that it would overwrite', async () => {
+    ctl('put', '/mail/smtp', 'Harbor@2025');
+    const data = `{smtp: ${btoa('Harbor@2026')}, imap: ${btoa('Meadow@2026')}}`;
+    const file = fileWith('secret.yaml', `apiVersion: v1\nkind: Secret\ndata: ${data}\n`);
+    const dryRun = `import ${file} --to /mail/ --overwrite --dry-run`;
+    const { stdout } = await keys(dryRun);
+    expect(stdout).toContain('exists  /mail/smtp: (masked)');
+    expect(stdout).toContain('new  /mail/imap: (masked)');
+    expect((await keys(`${dryRun} --json`)).stdout).not.toMatch(/Harbor|Meadow/);
+  });
+
   it('takes the prefix from --to, and keeps a key in --except', async () => {
     for (const name of ['a', 'old', 'spared']) ctl('put', `/to/${name}`, 'one');
     const file = fileWith('to.yaml', 'a: one\n');

@@ -1,3 +1,4 @@
+import { maskedSummaryOf } from '#common/values/summary-sizes.ts';
 import type { IfExpensive } from '#contract/history/replay.ts';
 import type { KEY_BULK_CALLS, KEY_BULK_STREAMS } from '#contract/keys/bulk.ts';
 import type { KEY_OPERATION_CALLS, KEY_OPERATION_STREAMS } from '#contract/keys/operations.ts';
@@ -41,12 +42,17 @@ export function bulkHandlers(
       'keys.importSummaries': async (input) => {
         const { bulk, values } = cluster(input);
         const changes = await bulk.imports.readDeferred(input.id, input.keys);
-        const summaries = await values.summarizeAll(changes.filter((one) => one !== undefined));
-        return changes.map((one) => (one && summaries.shift()) ?? null);
+        const summaries = await values.summarizeAll(
+          changes.flatMap((one) => (one && !one.isSecret ? one : [])),
+        );
+        return changes.map(
+          (one) => (one?.isSecret ? maskedSummaryOf(one) : one && summaries.shift()) ?? null,
+        );
       },
       'keys.importValues': async (input) => {
         const [change] = await cluster(input).bulk.imports.readDeferred(input.id, [input.key]);
-        return change === undefined ? null : { before: change.before, after: change.after };
+        if (change === undefined) return null;
+        return { before: change.before, after: change.after, isSecret: change.isSecret };
       },
       'keys.importClose': (input) => done(cluster(input).bulk.imports.close(input.id)),
       'keys.bulkCancel': (input) => done(cluster(input).bulk.cancel(input.id)),

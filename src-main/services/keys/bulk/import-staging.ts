@@ -23,6 +23,11 @@ export interface ReadingChoice {
   encoding?: ImportEncoding | undefined;
 }
 
+export interface DeferredChange extends Change {
+  /** See FileEntry. */
+  isSecret: boolean;
+}
+
 export interface StagedKeys extends ReadFile {
   /** A JSON Lines file, see readStaged. */
   path: string;
@@ -31,7 +36,7 @@ export interface StagedKeys extends ReadFile {
   /** The leases of the file that the preview has found alive, so that the run leaves out the same keys. */
   liveLeases?: bigint[];
   /** The values whose summaries the preview has deferred, by the names of their keys. */
-  deferred?: ReadonlyMap<string, Change>;
+  deferred?: ReadonlyMap<string, DeferredChange>;
 }
 
 /** What the caller knows about a file before it is read. */
@@ -141,7 +146,7 @@ export class ImportStaging implements Disposable {
   }
 
   /** Returns the values that the last preview has kept for each key. Throws NotFound. */
-  readDeferred(id: string, keys: readonly Uint8Array[]): Promise<(Change | undefined)[]> {
+  readDeferred(id: string, keys: readonly Uint8Array[]): Promise<(DeferredChange | undefined)[]> {
     return this.#use(id, async ({ read }) =>
       keys.map((key) => read?.keys.deferred?.get(nameOf(key))),
     );

@@ -1,13 +1,12 @@
 /** Compares an imported file with the cluster, and turns it into steps for the runner. */
 
-import type { Change } from '#common/changes/summary-search.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { type WrittenLease, writtenLease } from '#common/leases/written-lease.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import { needsDecoder } from '#common/values/sensitive.ts';
 import { plainSummaryOf } from '#common/values/summary.ts';
-import { isTooLarge, sizeSummaryOf } from '#common/values/summary-sizes.ts';
+import { isTooLarge, maskedSummaryOf, sizeSummaryOf } from '#common/values/summary-sizes.ts';
 import type { ChangedValues, ValueSummary } from '#contract/history/history.ts';
 import {
   type ImportCheck,
@@ -31,7 +30,7 @@ import {
   deletionSteps,
   findExtraKeys,
 } from './import-deletion.ts';
-import type { StagedKeys } from './import-staging.ts';
+import type { DeferredChange, StagedKeys } from './import-staging.ts';
 import { overlapReads } from './overlap-reads.ts';
 import { SampleLimit } from './sample-limit.ts';
 
@@ -196,7 +195,7 @@ const MAX_SUMMARY_BYTES = 1024;
 /** Collects examples for the preview: conflicts first, then changed keys, then new keys. */
 class Samples {
   /** The values of the changed examples. Most rows are never seen, so they are summarised on request. */
-  readonly deferred = new Map<string, Change>();
+  readonly deferred = new Map<string, DeferredChange>();
   readonly #kinds: Record<ImportSample['what'], ImportSample[]> = {
     conflict: [],
     change: [],
@@ -212,20 +211,22 @@ class Samples {
   }
 
   add({ entry, present }: Found, what: ImportSample['what']): void {
-    const { key, value: after } = entry;
+    const { key, value: after, isSecret = false } = entry;
     const before = present?.value ?? null;
     const values = { before, after };
+    const summarize = () =>
+      isSecret ? maskedSummaryOf(values) : summaryWithoutDecoder(key, values);
     const list = this.#kinds[what];
     if (list.length >= MAX_IMPORT_CHOICES) {
       const bytes = key.length + Math.min(MAX_SUMMARY_BYTES, after.length + (before?.length ?? 0));
       if (this.#limit.admits(this.#others.length, bytes + EMPTY_SUMMARY_BYTES))
-        this.#others.push({ key, what, summary: summaryWithoutDecoder(key, values) });
+        this.#others.push({ key, what, summary: summarize() });
     } else if (before === null || isTooLarge(values))
-      list.push({ key, what, summary: summaryWithoutDecoder(key, values) });
+      list.push({ key, what, summary: summarize() });
     else {
       list.push({ key, what });
       // Copy the bytes, because a slice would keep the whole response in memory.
-      this.deferred.set(nameOf(key), { key, before: Buffer.from(before), after });
+      this.deferred.set(nameOf(key), { key, before: Buffer.from(before), after, isSecret });
     }
   }
 

@@ -10,8 +10,8 @@ const EXCERPT_CHARS = 60;
 const CONTEXT_CHARS = 20;
 
 /** Returns `key = value`, or undefined for an entry that is all ASCII or must be masked. */
-export function encodingExample({ key, value }: FileEntry): string | undefined {
-  if ((isAscii(key) && isAscii(value)) || isMaskedInLists(key, value)) return undefined;
+export function encodingExample({ key, value, isSecret }: FileEntry): string | undefined {
+  if ((isAscii(key) && isAscii(value)) || isSecret || isMaskedInLists(key, value)) return undefined;
   const shown = excerptOf(displayBytes(value));
   if (isMaskedText(key, shown)) return undefined;
   return `${excerptOf(displayBytes(key))} = ${hideWords(shown)}`;

@@ -49,10 +49,10 @@ export class EntryWriter {
       return;
     }
     this.#seen.set(id, checksum);
-    const { modRevision } = one;
+    const { modRevision, isSecret } = one;
     // A key with another name is a copy, which does not get the lease back.
     const lease = one.lease && this.#prefix.length === 0 ? leaseToHex(one.lease) : one.isLeased;
-    const entry = { ...asText('key', key), ...asText('value', one.value), lease };
+    const entry = { ...asText('key', key), ...asText('value', one.value), lease, isSecret };
     const line = JSON.stringify(modRevision === 0 ? entry : { ...entry, modRevision });
     this.count++;
     this.#run.push({ name, line });

@@ -17,6 +17,8 @@ export interface FileEntry {
   isLeased?: boolean;
   /** The ID of that lease, if the file names it as Raftdeck does. */
   lease?: bigint;
+  /** The file shows that the value is a credential, so previews mask it. */
+  isSecret?: boolean;
 }
 
 export type ParsedEntry = FileEntry | ImportError;

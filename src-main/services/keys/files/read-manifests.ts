@@ -2,6 +2,7 @@
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { base64Bytes, joinNames, leftOut, type Parsed, textEntry } from './entry.ts';
+import { markSecrets } from './secret-entries.ts';
 import { fieldsOf, isNull, type YamlField, type YamlNode, yamlRoots } from './yaml-tree.ts';
 
 /** The fields that hold keys: as text, then as base64. */
@@ -31,8 +32,13 @@ export function* readManifests(text: Iterable<string>): Generator<Parsed> {
   const hasNamespaces = new Set(withKeys.map(namespaceOf)).size > 1;
   for (const object of objects) {
     const names = objects.length === 1 ? [] : [metadata(object, 'name')];
-    yield* keysOf(object, hasNamespaces ? [namespaceOf(object), ...names] : names);
+    const keys = keysOf(object, hasNamespaces ? [namespaceOf(object), ...names] : names);
+    yield* markSecrets(keys, isSecretManifest(object));
   }
+}
+
+export function isSecretManifest(object: YamlNode): boolean {
+  return textOf(object, 'kind') === 'Secret';
 }
 
 function childOf(node: YamlNode | undefined, name: string): YamlNode | undefined {

@@ -2,12 +2,15 @@
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { joinNames, leftOut, type Parsed, readRecord, textEntry } from './entry.ts';
+import { isSecretManifest } from './read-manifests.ts';
+import { markSecrets } from './secret-entries.ts';
 import { fieldsOf, type YamlNode, yamlRoots } from './yaml-tree.ts';
 
 export function* readYaml(text: Iterable<string>): Generator<Parsed> {
   for (const root of yamlRoots(text)) {
     if (!('kind' in root)) yield root;
-    else if (root.kind === 'map') yield* leavesOf([], root, root.line);
+    else if (root.kind === 'map')
+      yield* markSecrets(leavesOf([], root, root.line), isSecretManifest(root));
     else if (root.kind === 'list') for (const item of root.children) yield* readItem(item);
     else yield { line: root.line, message: keysMessage('mappingExpected').text };
   }

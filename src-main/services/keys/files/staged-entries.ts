@@ -91,5 +91,8 @@ function byKey(a: FileEntry, b: FileEntry): number {
 }
 
 function entryOf(line: string): FileEntry {
-  return recordEntry(JSON.parse(line), 0, 'jsonl') as FileEntry;
+  const record = JSON.parse(line);
+  const entry = recordEntry(record, 0, 'jsonl') as FileEntry;
+  if (record.isSecret) entry.isSecret = true;
+  return entry;
 }

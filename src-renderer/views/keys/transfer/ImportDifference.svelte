@@ -6,8 +6,7 @@ import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import DeferredSummary from '#components/changes/DeferredSummary.svelte';
 import Icon from '#components/Icon.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
-import type { ChangedValues } from '#contract/history/history.ts';
-import type { ImportSample } from '#contract/keys/transfer.ts';
+import type { ImportedValues, ImportSample } from '#contract/keys/transfer.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import type { ImportRun } from './import-run.svelte.ts';
@@ -18,10 +17,11 @@ const w = useMessages(keysTransferMessages);
 
 const reading = new Call();
 let isOpen = $state(false);
-let values = $state.raw<ChangedValues | null>(null);
+let values = $state.raw<ImportedValues | null>(null);
 
 const { key } = $derived(sample);
-const sideOf = (value: Uint8Array | null) => value && { clusterId: run.clusterId, key, value };
+const sideOf = (value: Uint8Array | null) =>
+  value && { clusterId: run.clusterId, key, value, isSecret: values?.isSecret };
 
 async function toggle(): Promise<void> {
   isOpen = !isOpen;

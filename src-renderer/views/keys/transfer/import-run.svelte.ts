@@ -3,9 +3,13 @@ import { NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import { type ChangePhase, ChangeRun } from '#components/operations/change-run.svelte.ts';
 import { RowRequests } from '#components/values/row-requests.ts';
 import type { CompareSummary } from '#contract/compare/compare.ts';
-import type { ChangedValues } from '#contract/history/history.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
-import type { ImportCheck, ImportDeletion, ImportedFile } from '#contract/keys/transfer.ts';
+import type {
+  ImportCheck,
+  ImportDeletion,
+  ImportedFile,
+  ImportedValues,
+} from '#contract/keys/transfer.ts';
 import type { ForbiddenKeys } from '#contract/users/users.ts';
 import { equalBytes, typedBytes } from '#lib/bytes.ts';
 import { MAX_IMPORT_CHUNK_BYTES } from '#lib/limits.ts';
@@ -136,7 +140,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   /** Returns the value that a key had at the preview, and its value in the file. */
-  readValues(key: Uint8Array): Promise<ChangedValues | null> {
+  readValues(key: Uint8Array): Promise<ImportedValues | null> {
     return this.client.call('keys.importValues', { clusterId: this.clusterId, id: this.#id, key });
   }
 

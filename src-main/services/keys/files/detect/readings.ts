@@ -1,5 +1,6 @@
 /** Compares the possible readings of a file, and previews them for the user's choice. */
 import { isUtf8 } from 'node:buffer';
+import { HIDDEN } from '#common/values/hidden-words.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
 import type { ImportFormat } from '#contract/keys/file-formats.ts';
 import { IMPORT_SAMPLE_BYTES, type ImportReading } from '#contract/keys/transfer.ts';
@@ -96,7 +97,11 @@ function sharedStart(row: readonly (FileEntry | undefined)[]): number {
   return differsAt < 3 * context ? 0 : wholeCharacters(value, differsAt - context).length;
 }
 
-function sampleOf({ key, value }: FileEntry, skipped: number): ImportReading['sample'][number] {
+function sampleOf(
+  { key, value, isSecret }: FileEntry,
+  skipped: number,
+): ImportReading['sample'][number] {
+  if (isSecret) return { key: Buffer.from(key), value: Buffer.from(HIDDEN) };
   const part = wholeCharacters(value.subarray(skipped), IMPORT_SAMPLE_BYTES);
   const [before, after] = [skipped > 0, skipped + part.length < value.length].map((isCut) =>
     Buffer.from(isCut ? '…' : ''),

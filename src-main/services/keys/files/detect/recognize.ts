@@ -15,6 +15,7 @@ import { readAlternating, readColonPairs, readProperties } from '../read-names.t
 import { namedDelimiter, readTable, tableShape } from '../read-table.ts';
 import { readWorkbench } from '../read-workbench.ts';
 import { readYaml } from '../read-yaml.ts';
+import { markSecrets } from '../secret-entries.ts';
 import type { TextFile } from '../text.ts';
 import {
   alternates,
@@ -234,7 +235,7 @@ export function readAs(file: TextFile, format: ImportFormat): Iterable<Parsed> {
     case 'consul':
       return readJson(file.text(), jsonShape(file).layout, format);
     case 'json':
-      return readNestedJson(file.text());
+      return markSecrets(readNestedJson(file.text()));
     case 'yaml':
       return readYaml(file.text());
     case 'kubernetes':
@@ -245,9 +246,9 @@ export function readAs(file: TextFile, format: ImportFormat): Iterable<Parsed> {
       return readTable(file.text(), delimiter, format === 'csv' ? header : undefined);
     }
     case 'env':
-      return readEnv(file.text());
+      return markSecrets(readEnv(file.text()));
     case 'properties':
-      return readProperties(file.text());
+      return markSecrets(readProperties(file.text()));
     case 'pairs':
       return readColonPairs(file.text());
     case 'lines':

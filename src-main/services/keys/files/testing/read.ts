@@ -8,6 +8,7 @@ interface StagedKey {
   value?: string;
   keyBase64?: string;
   valueBase64?: string;
+  isSecret?: boolean;
 }
 
 /** Reads a file as an import does, and returns the result with the staged keys. */

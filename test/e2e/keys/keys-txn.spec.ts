@@ -64,12 +64,12 @@ test.describe('transactions', () => {
       test.skip(!has('etcdctl'), 'etcdctl was not found');
       await goTo(page, 'keys');
       for (const i of [1, 2, 3]) await client.put(`/p/${i}`).value(`v${i}`);
-      await client.put('/p/1').value('\u0000bin');
+      await client.put('/p/1').value('C:\\x64\\bin');
       await page.getByTestId('keys-more').click();
       await page.getByTestId('menu-txn').click();
       await page.getByTestId('txn-compare-key').fill('/p/1');
       await page.getByTestId('txn-compare-target').selectOption('value');
-      await page.getByTestId('txn-compare-value').fill('\\x00bin');
+      await page.getByTestId('txn-compare-value').fill('C:\\x64\\bin');
       await page.getByTestId('txn-add-compare').click();
       const second = page.getByTestId('txn-compare').nth(1);
       await second.getByTestId('txn-compare-key').fill('/p/1');

@@ -6,7 +6,7 @@ import TextField from '#components/controls/TextField.svelte';
 import { useMessages } from '#lib/context.ts';
 import ValueInput from '../ValueInput.svelte';
 import { keysTxnMessages } from './messages.ts';
-import type { Branch, Kind, TxnDraft } from './txn-draft.svelte.ts';
+import { type Branch, chooseLease, type Kind, leaseOf, type TxnDraft } from './txn-draft.svelte.ts';
 
 interface Props {
   draft: TxnDraft;
@@ -39,17 +39,7 @@ function keyError(id: number): string | null {
       error={keyError(row.id)}
       testid="txn-key"
     />
-    {#if row.kind === 'put'}
-      <TextField
-        bind:value={row.lease}
-        label={w('lease')}
-        hideLabel
-        placeholder={w('leaseHint')}
-        mono
-        error={draft.problems.get(row.id) === 'notHex' ? w('notHex') : null}
-        testid="txn-lease"
-      />
-    {:else}
+    {#if row.kind !== 'put'}
       <span class="check"><Checkbox bind:checked={row.isPrefix} testid="txn-prefix">{w('prefix')}</Checkbox></span>
     {/if}
     <IconButton icon="close" label={w('remove')} testid="txn-remove" onclick={() => draft.remove(row.id)} />
@@ -58,6 +48,14 @@ function keyError(id: number): string | null {
       <div class="value">
         <ValueInput bind:value={row.value} label={w('newValue')} withLabel {rows} testid="txn-value" />
       </div>
+      <TextField
+        bind:value={() => leaseOf(row), (lease) => chooseLease(row, lease)}
+        label={w('lease')}
+        placeholder={w('leaseHint')}
+        mono
+        error={draft.problems.get(row.id) === 'notHex' ? w('notHex') : null}
+        testid="txn-lease"
+      />
     {/if}
   </div>
 {:else}
@@ -73,10 +71,13 @@ function keyError(id: number): string | null {
     margin-bottom: var(--s-2);
   }
   .row.put {
-    grid-template-columns: 104px minmax(0, 1fr) 140px auto;
+    grid-template-columns: 104px minmax(0, 1fr) 160px auto;
+  }
+  .put > :global(:nth-child(2)) {
+    grid-column: 2 / 4;
   }
   .value {
-    grid-column: 1 / -2;
+    grid-column: 1 / 3;
   }
   .check {
     padding-top: 5px;

@@ -129,4 +129,8 @@ function summary(result: TxnResult): string {
     min-width: 0;
     white-space: nowrap;
   }
+  .value > :global(*) {
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
 </style>

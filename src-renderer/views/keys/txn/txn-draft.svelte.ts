@@ -2,7 +2,7 @@ import { isSensitive } from '#common/values/sensitive.ts';
 import { hasMaskedPreview } from '#components/values/masked-rows.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
-import { displayBytes, equalBytes, isPlainText, plainText, typedBytes } from '#lib/bytes.ts';
+import { displayBytes, isPlainText, plainText, typedBytes, utf8Encode } from '#lib/bytes.ts';
 import type { Comparison, KeyOperation, Transaction } from '#lib/code/actions.ts';
 
 export type Target = Comparison['target'];
@@ -30,6 +30,8 @@ export interface OpRow {
   value: string;
   /** For put only: the lease ID in hex, or empty for no lease. */
   lease: string;
+  /** The key for which `lease` was filled in. It is absent if the user has typed the lease. */
+  leaseKey?: string | undefined;
 }
 
 /** The validation errors of a row. */
@@ -37,8 +39,8 @@ export type RowProblem = 'noKey' | 'notNumber' | 'notHex';
 
 export interface TxnText {
   compare: Omit<CompareRow, 'id'>[];
-  success: Omit<OpRow, 'id'>[];
-  failure: Omit<OpRow, 'id'>[];
+  success: Omit<OpRow, 'id' | 'leaseKey'>[];
+  failure: Omit<OpRow, 'id' | 'leaseKey'>[];
 }
 
 /** The transaction form. `transaction` is its parsed value. */
@@ -106,17 +108,32 @@ export class TxnDraft {
 
   load({ compare, success, failure }: TxnText): void {
     this.compare = compare.map((row) => ({ ...row, id: this.#nextId++ }));
-    this.success = success.map((row) => ({ ...row, id: this.#nextId++ }));
-    this.failure = failure.map((row) => ({ ...row, id: this.#nextId++ }));
+    this.success = success.map((row) => ({ ...row, id: this.#nextId++, leaseKey: row.key }));
+    this.failure = failure.map((row) => ({ ...row, id: this.#nextId++, leaseKey: row.key }));
   }
 
   get text(): TxnText {
     return {
       compare: this.compare.map(({ id: _, ...row }) => row),
-      success: this.success.map(({ id: _, ...row }) => row),
-      failure: this.failure.map(({ id: _, ...row }) => row),
+      success: this.success.map(textOf),
+      failure: this.failure.map(textOf),
     };
   }
+}
+
+/** Returns the lease that a put shows and uses. One that was filled in for a key never passes to another key. */
+export function leaseOf({ key, lease, leaseKey = key }: OpRow): string {
+  return leaseKey === key ? lease : '';
+}
+
+export function chooseLease(row: OpRow, lease: string): void {
+  row.lease = lease;
+  row.leaseKey = undefined;
+}
+
+function textOf(row: OpRow): TxnText['success'][number] {
+  const { kind, key, isPrefix, value } = row;
+  return { kind, key, isPrefix, value, lease: leaseOf(row) };
 }
 
 function formText({ key, value }: KeyDetail): string | null {
@@ -124,7 +141,7 @@ function formText({ key, value }: KeyDetail): string | null {
     return null;
   const text = plainText(value);
   // A text area drops carriage returns.
-  return !text.includes('\r') && equalBytes(typedBytes(text), value) ? text : null;
+  return text.includes('\r') ? null : text;
 }
 
 function note(problems: Map<number, RowProblem>, id: number, problem: RowProblem | null): void {
@@ -136,24 +153,26 @@ function compareProblem({ key, target, value }: CompareRow): RowProblem | null {
   return target === 'value' || /^\d{1,15}$/.test(value) ? null : 'notNumber';
 }
 
-function opProblem({ kind, key, lease }: OpRow): RowProblem | null {
+function opProblem(row: OpRow): RowProblem | null {
+  const { kind, key, lease } = textOf(row);
   if (key === '') return 'noKey';
   if (kind !== 'put') return null;
   return lease === '' || parseLeaseId(lease) !== null ? null : 'notHex';
 }
 
 function toComparison({ key, target, operator, value }: CompareRow): Comparison {
-  const wanted = target === 'value' ? typedBytes(value) : Number(value);
+  const wanted = target === 'value' ? utf8Encode(value) : Number(value);
   return { key: typedBytes(key), target, operator, value: wanted };
 }
 
-function toOperation({ kind, key, value, lease, isPrefix }: OpRow): KeyOperation {
+function toOperation(row: OpRow): KeyOperation {
+  const { kind, key, value, lease, isPrefix } = textOf(row);
   const bytes = typedBytes(key);
   if (kind !== 'put') return { kind, key: bytes, ...(isPrefix ? { prefix: true } : {}) };
   return {
     kind,
     key: bytes,
-    value: typedBytes(value),
+    value: utf8Encode(value),
     ...(lease === '' ? {} : { lease: parseLeaseId(lease) ?? lease }),
   };
 }

@@ -3,7 +3,7 @@ import type { KeyDetail } from '#contract/keys/rows.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { memoryStorage } from '#lib/text-storage.ts';
 import { FakeClient } from '#testing/fake-client.ts';
-import { TxnDraft } from './txn-draft.svelte.ts';
+import { chooseLease, type OpRow, TxnDraft } from './txn-draft.svelte.ts';
 import { MAX_RECENT, RecentTxns } from './txn-recent.svelte.ts';
 import { TxnRun } from './txn-run.svelte.ts';
 
@@ -37,6 +37,31 @@ describe('TxnDraft', () => {
     const draft = new TxnDraft();
     draft.preset({ key: utf8Encode(key), value: utf8Encode(value), modRevision: 7 } as KeyDetail);
     expect(draft.success).toMatchObject([{ key, ...row }]);
+  });
+
+  it('takes values as they are typed, although keys have escapes', () => {
+    const value = utf8Encode('C:\\x64\\bin');
+    const draft = new TxnDraft();
+    draft.preset({ key: utf8Encode('/path'), value, modRevision: 7, lease: null } as KeyDetail);
+    Object.assign(draft.compare[0] ?? {}, { target: 'value', value: 'C:\\x64\\bin' });
+    expect(draft.transaction).toMatchObject({ compare: [{ value }], success: [{ value }] });
+  });
+
+  it('keeps a filled-in lease for its own key, and a typed lease for any key', () => {
+    const draft = new TxnDraft();
+    const detail = { key: utf8Encode('/lock'), value: utf8Encode('a'), modRevision: 7 };
+    draft.preset({ ...detail, lease: 'ff' } as KeyDetail);
+    const leaseFor = (key: string) => {
+      (draft.success[0] as OpRow).key = key;
+      return (draft.transaction?.success[0] as { lease?: string } | undefined)?.lease;
+    };
+    expect([leaseFor('/lock'), leaseFor('/other')]).toEqual(['ff', undefined]);
+    expect(draft.text.success).toMatchObject([{ key: '/other', lease: '' }]);
+    expect(leaseFor('/lock')).toBe('ff');
+    chooseLease(draft.success[0] as OpRow, 'ab');
+    expect(leaseFor('/third')).toBe('ab');
+    draft.load(draft.text);
+    expect([leaseFor('/third'), leaseFor('/fourth')]).toEqual(['ab', undefined]);
   });
 
   it('builds no transaction while a row is invalid', () => {

@@ -3,13 +3,13 @@ import {
   CORE_SCHEMA,
   EVENT_ID,
   getScalarValue,
-  parseEvents,
   SCALAR_STYLE,
   type ScalarEvent,
   YAML11_SCHEMA,
   YAMLException,
 } from 'js-yaml';
 import { createNode, isScalar, MAX_DEPTH, type Parsed, type ValueNode } from './tree.ts';
+import { parseYaml } from './yaml-events.ts';
 
 /** The size, in nodes and characters, that aliases may add. A few lines could otherwise expand to gigabytes. */
 const MAX_ALIASED_SIZE = 50_000;
@@ -23,15 +23,45 @@ const IMPLICIT_TYPES = [...new Set([...CORE_SCHEMA.tags, ...YAML11_SCHEMA.tags])
 /** The text is valid, but a tree has no place for the tag of a collection. */
 class TaggedCollection extends Error {}
 
-/** Returns whether a text is valid YAML with fields. The result is null for a scalar, a template or a value beyond the limits. */
-export function isValidYaml(text: string): boolean | null {
+export interface YamlProblem {
+  reason: string;
+  /** 1-based. */
+  line: number;
+  /** 0-based. */
+  column: number;
+}
+
+/** An error that the parser's events do not reveal. */
+class InvalidYaml extends Error {
+  readonly line: number;
+
+  constructor(reason: string, line: number) {
+    super(reason);
+    this.line = line;
+  }
+}
+
+/**
+ * The verdict of both the editor and the descriptions of changes. It is `unknown` for a scalar, a template or a value
+ * beyond the limits.
+ */
+export function judgeYaml(text: string): 'valid' | 'unknown' | YamlProblem {
   try {
     const { documents } = readYaml(text);
-    return (documents.length > 0 && !documents.some(isScalar)) || null;
+    return documents.length > 0 && !documents.some(isScalar) ? 'valid' : 'unknown';
   } catch (error) {
-    if (error instanceof TaggedCollection) return true;
-    return error instanceof YAMLException && !error.reason.includes('maxDepth') ? false : null;
+    if (error instanceof TaggedCollection) return 'valid';
+    if (error instanceof InvalidYaml) return { reason: error.message, line: error.line, column: 0 };
+    if (!(error instanceof YAMLException) || error.reason.includes('maxDepth')) return 'unknown';
+    const { line = 0, column = 0 } = error.mark ?? {};
+    return { reason: error.reason, line: line + 1, column };
   }
+}
+
+/** Returns whether a text is valid YAML with fields, or null if that is unknown. */
+export function isValidYaml(text: string): boolean | null {
+  const verdict = judgeYaml(text);
+  return verdict === 'unknown' ? null : verdict === 'valid';
 }
 
 /** Returns the names that some parsers do not read as texts, such as `no` without quotes. Throws like `readYaml`. */
@@ -44,7 +74,9 @@ export function listLiteralNames(text: string): string[] {
 }
 
 /** Throws if the text is invalid, or has something that a tree cannot represent. */
-export function readYaml(text: string): Parsed {
+export function readYaml(given: string): Parsed {
+  const { text, events } = parseYaml(given);
+  let hasTaggedCollection = false;
   const documents: ValueNode[] = [];
   const comments: ValueNode[] = [];
   const anchors = new Map<string, ValueNode>();
@@ -65,7 +97,7 @@ export function readYaml(text: string): Parsed {
     if (anchor !== '') anchors.set(anchor, { ...node });
     (open.at(-1)?.node.children ?? documents).push(node);
   };
-  for (const event of parseEvents(text, { maxDepth: MAX_DEPTH })) {
+  for (const event of events) {
     if (event.type === EVENT_ID.DOCUMENT) continue;
     if (event.type === EVENT_ID.POP) {
       const closed = open.pop();
@@ -78,7 +110,7 @@ export function readYaml(text: string): Parsed {
       scalarEnd = event.anchorEnd;
       const node = anchors.get(anchor);
       if (open.some((one) => one.anchor === anchor)) throw new Error('an alias contains itself');
-      if (node === undefined) throw new YAMLException('an alias has no anchor');
+      if (node === undefined) throw new InvalidYaml('an alias has no anchor', lineAt(scalarEnd));
       aliasedSize += measure(node, open.length);
       if (aliasedSize > MAX_ALIASED_SIZE) throw new Error('the aliases are too large');
       add({ ...node, line: lineAt(scalarEnd), lastLine: line, isAlias: true });
@@ -89,13 +121,14 @@ export function readYaml(text: string): Parsed {
       scalarEnd = Math.max(scalarEnd, event.valueEnd);
       add(node, anchor);
     } else {
-      if (event.tagStart >= 0) throw new TaggedCollection();
+      hasTaggedCollection ||= event.tagStart >= 0;
       readComments(event.start);
       scalarEnd = Math.max(scalarEnd, event.start);
       const kind = event.type === EVENT_ID.MAPPING ? 'map' : 'list';
       open.push({ node: createNode(kind, lineAt(event.start)), anchor });
     }
   }
+  if (hasTaggedCollection) throw new TaggedCollection();
   readComments(text.length);
   return { documents: documents.filter(({ value }) => value !== 'null'), comments };
 }
@@ -123,10 +156,13 @@ function close(node: ValueNode, lastLine: number): ValueNode {
     const [key, member] = [node.children[i], node.children[i + 1]] as [ValueNode, ValueNode];
     // A comment in JSON would become the first line of the next name.
     if (!isScalar(key) || key.lastLine > key.line) throw new Error('a name is complex');
-    if (members.has(key.value)) throw new YAMLException('a name is repeated');
     member.name = key.value;
     member.line = key.line;
     member.hasLiteralName = key.kind === 'literal';
+    const twin = members.get(key.value);
+    if (twin?.hasLiteralName === member.hasLiteralName)
+      throw new InvalidYaml('a name is repeated', key.line);
+    if (twin !== undefined) throw new Error('two names differ only in their type');
     const isMerge = key.value === '<<' && !key.isQuoted;
     if (isMerge) merged.push(...(member.kind === 'list' ? member.children : [member]));
     else members.set(key.value, member);

@@ -5,6 +5,14 @@ export const PARSER_ERRORS = {
   xmlMismatch: { en: '{found} has no matching opening tag', zh: '{found} 没有对应的开始标签' },
   xmlUnclosed: { en: 'a tag is not closed', zh: '有标签未闭合' },
   xmlMalformed: { en: 'the markup is not well-formed', zh: '标记格式有误' },
+  yamlEntry: {
+    en: 'the indentation is wrong, or the value needs quotes',
+    zh: '缩进有误，或值应加引号',
+  },
+  yamlUnclosed: {
+    en: 'a quote or bracket above is not closed, or this line needs more indentation',
+    zh: '上方有引号或括号未闭合，或此行缩进不足',
+  },
 } as const;
 
 /** V8's JSON parser reports no error codes, so its errors and those of the YAML parser are matched by their text. */
@@ -28,15 +36,20 @@ const CHINESE: Readonly<Record<string, string>> = {
   'Unterminated fractional number': '小数点之后应为数字',
   'Exponent part is missing a number': '指数部分缺少数字',
   '{found} is not valid JSON': '{found} 不是有效的 JSON',
-  'All mapping items must start at the same column': '同一映射的各项应从同一列开始',
-  'All sequence items must start at the same column': '同一序列的各项应从同一列开始',
-  'Map keys must be unique': '键重复',
-  'Nested mappings are not allowed in compact mappings': '一行中有多个冒号：值应加引号，或另起一行',
-  'Implicit keys need to be on a single line': '键应写在一行内',
-  'Implicit map keys need to be followed by map values': '键之后应有冒号和值',
-  'Tabs are not allowed as indentation': '缩进不能用制表符',
-  'Missing closing {found}': '缺少结尾的 {found}',
-  'Unexpected {found} at node end': '此处不应有 {found}',
+  'a name is repeated': '键重复',
+  'an alias has no anchor': '别名没有对应的锚点',
+  'tab characters must not be used in indentation': '缩进不能用制表符',
+  'can not read a block mapping entry; a multiline key may not be an implicit key':
+    '键之后应有冒号和值',
+  "expected ':' after a mapping key": '键之后应有冒号和值',
+  'end of the stream or a document separator is expected': '此行与上文的结构不符',
+  'missed comma between flow collection entries': '各项之间缺少逗号',
+  'expected the node content, but found {found}': '此处不应有 {found}',
+  'unexpected end of the stream within a double quoted scalar': '缺少结尾的双引号',
+  'unexpected end of the stream within a single quoted scalar': '缺少结尾的单引号',
+  'unexpected end of the stream within a flow collection': '缺少结尾的括号',
+  'unknown escape sequence': '转义字符有误',
+  'the stream contains non-printable characters': '含有不可打印的字符',
   ...Object.fromEntries(Object.values(PARSER_ERRORS).map(({ en, zh }) => [en, zh])),
 };
 

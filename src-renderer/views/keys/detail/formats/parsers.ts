@@ -1,13 +1,16 @@
 /** The JSON, YAML and XML parsers. They are loaded lazily, when a value is validated. */
 import { jsonLanguage } from '@codemirror/lang-json';
 import { xmlLanguage } from '@codemirror/lang-xml';
-import { type Document, isMap, isPair, isScalar, parseAllDocuments } from 'yaml';
-import { DUPLICATE_KEY, duplicateKeyAt } from '#base/yaml-keys.ts';
-import { type Issue, lineOfOffset } from '../issue.ts';
+import { judgeYaml } from '#common/values/tree/read-yaml.ts';
+import { type Issue, lineOfOffset, offsetOfLine } from '../issue.ts';
 import { PARSER_ERRORS } from './parser-errors.ts';
 
-/** `firstError` finds duplicate keys, because the library's check is quadratic. */
-const YAML_OPTIONS = { uniqueKeys: false, prettyErrors: false, logLevel: 'silent' } as const;
+/** The YAML parser blames the indentation for several other slips. */
+const CLEARER_YAML_ERRORS: Readonly<Record<string, string>> = {
+  'bad indentation of a mapping entry': PARSER_ERRORS.yamlEntry.en,
+  'bad indentation of a sequence entry': PARSER_ERRORS.yamlEntry.en,
+  'deficient indentation': PARSER_ERRORS.yamlUnclosed.en,
+};
 
 /** Returns the offset of the first syntax error that CodeMirror's parser finds. */
 export function jsonErrorAt(text: string): number {
@@ -22,19 +25,11 @@ export function jsonErrorAt(text: string): number {
 }
 
 export function checkYaml(text: string): Issue | null {
-  for (const document of parseAllDocuments(text, YAML_OPTIONS)) {
-    const error = firstError(document);
-    if (error !== null) return { ...error, line: lineOfOffset(text, error.at) };
-  }
-  return null;
-}
-
-function firstError({ contents, errors: [error] }: Document): Omit<Issue, 'line'> | null {
-  const at = duplicateKeyAt(contents, { isMap, isPair, isScalar });
-  if (at !== null && (error === undefined || at < error.pos[0])) {
-    return { message: DUPLICATE_KEY, at };
-  }
-  return error === undefined ? null : { message: error.message, at: error.pos[0] };
+  const verdict = judgeYaml(text);
+  if (typeof verdict === 'string') return null;
+  const { reason, line, column } = verdict;
+  const message = CLEARER_YAML_ERRORS[reason] ?? reason;
+  return { message, line, at: offsetOfLine(text, line) + column };
 }
 
 /** Returns the first mismatched tag or broken markup that CodeMirror's parser finds. */

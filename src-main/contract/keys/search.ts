@@ -22,10 +22,15 @@ const search = {
   ...range,
   /** Further ranges to search, in this order. They must not overlap. */
   moreRanges: z.array(z.object(range).strict()).max(MAX_SEARCH_PARTS).optional(),
+  /** With `contains`, a text such as `"port": 80` matches that field of JSON, however it is spaced. */
   mode: z.enum(['contains', 'regex']),
   /** Further texts that must all match too, each in the key or, with `inValues`, in the value. */
   also: z.array(text).max(MAX_SEARCH_PARTS).optional(),
   foldCase: z.boolean().default(false),
+  /** `foldCase` does not apply to such a field. */
+  foldsFieldCase: z.boolean().optional(),
+  /** Each character of a text and of a match stands for one byte, so that a search finds bytes that are not UTF-8. */
+  isLatin1: z.boolean().optional(),
   decodesKeys,
   /** Also searches the decoded, masked values, which takes time in proportion to their size. */
   inValues: z.boolean().default(false),

@@ -53,7 +53,7 @@ export const VALUE_CALLS = {
     effect: 'app',
   },
   /**
-   * Returns for each value whether its stored or readable text contains `text`, ignoring case. Secret data never matches.
+   * Returns for each value whether its stored or readable text has the word or field term `text`. Secret data never matches.
    * A value that does not match but could not be searched completely gives null instead of false.
    */
   'values.match': {

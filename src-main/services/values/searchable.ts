@@ -3,12 +3,13 @@ import { unzipSync } from 'node:zlib';
 import { startsWith } from '#base/bytes.ts';
 import { printBinary } from '#common/values/binary-text.ts';
 import { base64ContentOf, plainTextOf, textOf } from '#common/values/encodings.ts';
-import { unescapedSpellings } from '#common/values/json-strings.ts';
+import { readableJson, unescapedSpellings } from '#common/values/json-strings.ts';
 import { MAX_LAYERS, MAX_UNPACKED_BYTES, packingOf } from '#common/values/packing.ts';
 import { isSensitive } from '#common/values/sensitive.ts';
 import { isVerbatim } from '#common/values/verbatim.ts';
 import type { StoredValue, UnsearchedValues } from '#contract/values/decoded.ts';
 
+const BACKSLASH = 0x5c;
 const MAX_PAGE_BYTES = 16 * MAX_UNPACKED_BYTES;
 /** The magic bytes of zstd, xz, LZ4 and framed Snappy. */
 const UNSUPPORTED = ['28b52ffd', 'fd377a585a00', '04224d18', 'ff060000734e61507059'].map((hex) =>
@@ -31,6 +32,14 @@ function isCompressed(value: Uint8Array): boolean {
 /** Returns the searchable form of a decoded object or message. */
 export function searchableText(text: string, gap: Searchable['gap']): Searchable {
   return { bytes: Buffer.from(text), readings: unescapedSpellings(text).map(toBytes), gap };
+}
+
+/** Adds JSON as the viewer shows it, which a field term is compared with. The other readings unescape its quotes too. */
+export function withViewerJson(searchable: Searchable): Searchable {
+  const { bytes, readings } = searchable;
+  const escaped = [bytes, ...readings].filter((one) => one.includes(BACKSLASH));
+  const shown = escaped.map((one) => toBytes(readableJson(new TextDecoder().decode(one))));
+  return { ...searchable, readings: [...readings, ...shown] };
 }
 
 function toBytes(text: string): Uint8Array {

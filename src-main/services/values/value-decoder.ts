@@ -3,10 +3,11 @@ import { CodedError } from '#base/errors.ts';
 import { Message } from '#base/message.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { ChangeFilter, type ChangeSearch } from '#common/changes/change-filter.ts';
+import { isFieldTerm, termPattern } from '#common/changes/field-term.ts';
 import type { Change } from '#common/changes/summary-search.ts';
 import { displayBytes } from '#common/escapes.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
-import { isSensitive, needsDecoder } from '#common/values/sensitive.ts';
+import { exposesSecrets, isSensitive, needsDecoder } from '#common/values/sensitive.ts';
 import { summaryOf } from '#common/values/summary.ts';
 import { isVerbatim } from '#common/values/verbatim.ts';
 import type { ValueSummary } from '#contract/history/history.ts';
@@ -30,12 +31,13 @@ import { encrypted, presentObject, print, type Unprinted, unreadable } from './k
 import { previewOf, storedPreview } from './previews.ts';
 import type { Schemas } from './protobuf/schemas.ts';
 import { type SavedSchemas, SchemaStore } from './schema-store.ts';
-import { PageReader, type Searchable, searchableText } from './searchable.ts';
+import { PageReader, type Searchable, searchableText, withViewerJson } from './searchable.ts';
 
 /** The number of values to decode before yielding to the event loop. */
 const VALUES_PER_TICK = 32;
 /** The number of unknown fields that a note lists. */
 const MAX_LISTED_FIELDS = 8;
+const OPEN_BRACE = 0x7b;
 
 /** Loads the protobuf libraries on first use, because most clusters have no schemas. */
 async function compile(files: readonly SchemaFile[]): Promise<Schemas> {
@@ -81,24 +83,29 @@ export class ValueDecoder {
     );
   }
 
-  /** Returns the texts that a search may match and quote. They never include secret data. */
-  searchable(items: readonly StoredValue[]): Promise<Searchable[]> {
+  /**
+   * Returns the texts that a search may match and quote. They never include secret data. A search `forFields` also gets
+   * the JSON of an object that is otherwise read as YAML.
+   */
+  async searchable(items: readonly StoredValue[], forFields = false): Promise<Searchable[]> {
     const reader = new PageReader();
-    return this.#map(items, {}, (decoded, item): Searchable => {
+    const all = await this.#map(items, {}, (decoded, item): Searchable => {
       if (decoded === null) return reader.read(item);
       const printed = print(decoded, false);
       const { text, isMasked, format, title } = printed;
       if (text === null && !isMasked && format !== 'encrypted') return reader.read(item);
-      return searchableText(text ?? title, searchGapOf(printed));
+      const shown = searchableText(text ?? title, searchGapOf(printed));
+      const addsJson = forFields && item.value[0] === OPEN_BRACE && !exposesSecrets(item, printed);
+      return addsJson ? { ...shown, readings: [...shown.readings, item.value] } : shown;
     });
+    return forFields ? all.map(withViewerJson) : all;
   }
 
-  /** Returns for each value whether its readable text contains `text` in any case, or null if that is unknown. */
-  async match(items: readonly StoredValue[], text: string): Promise<(boolean | null)[]> {
-    const lower = text.toLowerCase();
-    const contains = (bytes: Uint8Array) =>
-      new TextDecoder().decode(bytes).toLowerCase().includes(lower);
-    return (await this.searchable(items)).map(({ bytes, readings, gap }) => {
+  /** Returns for each value whether its readable text has a word of a search, or null if that is unknown. */
+  async match(items: readonly StoredValue[], word: string): Promise<(boolean | null)[]> {
+    const pattern = termPattern(word);
+    const contains = (bytes: Uint8Array) => pattern.test(new TextDecoder().decode(bytes));
+    return (await this.searchable(items, isFieldTerm(word))).map(({ bytes, readings, gap }) => {
       if (contains(bytes) || readings.some(contains)) return true;
       return gap === null ? false : null;
     });

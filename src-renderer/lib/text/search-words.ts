@@ -1,4 +1,5 @@
 /** The words of a search box, which are the same in every view. */
+import { isFieldTerm } from '#common/changes/field-term.ts';
 import { typedWords } from '#common/changes/typed-words.ts';
 import { percentDecoded } from '#common/keys/percent-escapes.ts';
 import { typedBytes } from '../bytes.ts';
@@ -7,10 +8,11 @@ import { encodedSpan, wholeEscapes } from './url-names.ts';
 
 export { typedWords };
 
-/** Returns the words to look for in keys and values, with their `\xNN` escapes resolved. */
+/** Returns the words to look for in keys and values, with their `\xNN` escapes resolved. A field term has JSON's escapes. */
 export function parseSearchWords(text: string): string[] {
   const decoder = new TextDecoder();
-  return [...new Set(typedWords(text).map((word) => decoder.decode(typedBytes(word))))];
+  const resolve = (word: string) => (isFieldTerm(word) ? word : decoder.decode(typedBytes(word)));
+  return [...new Set(typedWords(text).map(resolve))];
 }
 
 /**

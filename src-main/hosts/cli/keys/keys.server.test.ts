@@ -59,6 +59,39 @@ describe.runIf(hasEtcd)('raftdeck keys on single keys', () => {
     expect(await readdir(dir)).toEqual([]);
   });
 
+  it.each([[[]], [['--decode', 'yaml']]])(
+    'searches for fields and escapes, with %j',
+    async (more) => {
+      await result('put', '/field/a', '{"upstream_id":"4","env":"eu"}');
+      await result('put', '/field/b', '{"upstream_id":"40","code":4}');
+      await result('put', '/field/c', 'x\\xe2\\x9b\\xbc\\xff', '--escapes');
+      await result('put', '/field/d', 'x\\xfe', '--escapes');
+      const found = async (text: string, ...flags: string[]) => {
+        const { stdout } = await keys('search', text, '/field/', '--values', ...flags, ...more);
+        return stdout.match(/^\/field\/\w/gm) ?? [];
+      };
+      expect(await found('  "upstream_id": "4",')).toEqual(['/field/a']);
+      expect(await found('"env": "EU", "upstream_id": "4"', '-i')).toEqual(['/field/a']);
+      expect(await found('"env": "eu" /field/b')).toEqual([]);
+      expect(await found('\\x2ffield/b', '--escapes')).toEqual(['/field/b']);
+      expect(await found('\\xe2\\x9b\\xbc', '--escapes')).toEqual(['/field/c']);
+      expect(await found('"\\d\\d"', '--escapes', '--regex')).toEqual(['/field/b']);
+      expect(await result('search', '\\xfe', '/field/', '--values', '--escapes', ...more)).toBe(
+        '/field/d: x\\xfe\n',
+      );
+      expect(await keys('search', '\\q', '--escapes', ...more)).toMatchObject({ code: 2 });
+    },
+  );
+
+  it('lists the changes that have a field', async () => {
+    await result('put', '/ids/a', '{"id":4}');
+    await result('put', '/ids/b', '{"id":40,"code":4}');
+    const lines = jsonLines(
+      (await keys('changes', '/ids/', '--search', '"id": 4', '--json')).stdout,
+    );
+    expect(lines).toMatchObject([{ keys: [{ key: '/ids/a' }] }]);
+  });
+
   it('puts a key on a new lease with --ttl, and leaves no lease behind after a conflict', async () => {
     const [written] = jsonLines(await result('put', '/t/a', 'one', '--ttl', '600', '--json'));
     expect(written).toMatchObject({ ttl: 600 });

@@ -7,9 +7,14 @@ const MAX_MATCH = 200;
 
 const decoder = new TextDecoder();
 
-/** Returns the first match in UTF-8 text with its context, or null. */
-export function firstMatch(pattern: RegExp, bytes: Uint8Array): TextMatch | null {
-  const text = decoder.decode(bytes);
+export interface Needle {
+  pattern: RegExp;
+  isLatin1: boolean;
+}
+
+/** Returns the first match with its context, or null. The text is UTF-8, or with `isLatin1` one character per byte. */
+export function firstMatch(pattern: RegExp, bytes: Uint8Array, isLatin1 = false): TextMatch | null {
+  const text = isLatin1 ? Buffer.from(bytes).toString('latin1') : decoder.decode(bytes);
   const found = pattern.exec(text);
   if (found === null) return null;
   const end = found.index + found[0].length;

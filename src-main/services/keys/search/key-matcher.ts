@@ -5,10 +5,11 @@
  */
 import type { Worker } from 'node:worker_threads';
 import { startWorker } from '#base/worker.ts';
+import { termPattern } from '#common/changes/field-term.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
-import { firstMatch } from './first-match.ts';
+import { firstMatch, type Needle } from './first-match.ts';
 import type { PackedTexts } from './key-matcher.worker.ts';
 
 /**
@@ -26,6 +27,8 @@ export interface MatchQuery {
   readonly mode: 'contains' | 'regex';
   readonly text: string;
   readonly foldCase: boolean;
+  readonly foldsFieldCase?: boolean | undefined;
+  readonly isLatin1?: boolean | undefined;
 }
 
 const WORKER_SCRIPT = new URL('./key-matcher.worker.ts', import.meta.url);
@@ -52,14 +55,18 @@ export function createKeyMatcher(
   if (query.text.length === 0 || query.text.length > MAX_NEEDLE_LENGTH) {
     throw failure('InvalidArgument', keysMessage('searchLength', { n: MAX_NEEDLE_LENGTH }));
   }
-  const source = query.mode === 'regex' ? query.text : RegExp.escape(query.text);
-  const pattern = checkedPattern(source, query.foldCase ? 'iu' : 'u');
-  return isPlain(query) ? plainMatcher(pattern) : new ThreadMatcher(pattern, pageTimeLimitMs);
+  const { mode, text, foldCase, foldsFieldCase, isLatin1 = false } = query;
+  const pattern =
+    mode === 'regex'
+      ? checkedPattern(text, foldCase ? 'iu' : 'u')
+      : termPattern(text, foldCase, foldsFieldCase);
+  const needle = { pattern, isLatin1 };
+  return isPlain(query) ? plainMatcher(needle) : new ThreadMatcher(needle, pageTimeLimitMs);
 }
 
-function plainMatcher(pattern: RegExp): KeyMatcher {
+function plainMatcher({ pattern, isLatin1 }: Needle): KeyMatcher {
   return {
-    matchPage: async (texts) => texts.map((text) => firstMatch(pattern, text)),
+    matchPage: async (texts) => texts.map((text) => firstMatch(pattern, text, isLatin1)),
     close: async () => {},
   };
 }
@@ -79,9 +86,9 @@ class ThreadMatcher implements KeyMatcher {
   readonly #ready: Promise<unknown>;
   #closed = false;
 
-  constructor(pattern: RegExp, pageTimeLimitMs: number) {
+  constructor(needle: Needle, pageTimeLimitMs: number) {
     this.#pageTimeLimitMs = pageTimeLimitMs;
-    this.#worker = startWorker(WORKER_SCRIPT, { workerData: pattern });
+    this.#worker = startWorker(WORKER_SCRIPT, { workerData: needle });
     this.#worker.unref();
     this.#ready = this.#nextMessage();
     // A startup error surfaces in the first call of matchPage.

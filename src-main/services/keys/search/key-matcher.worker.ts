@@ -1,6 +1,6 @@
 // The worker thread that matches one regular expression against pages of texts.
 import { parentPort, workerData } from 'node:worker_threads';
-import { firstMatch } from './first-match.ts';
+import { firstMatch, type Needle } from './first-match.ts';
 
 /** The concatenated texts of a page, and the length of each. */
 export interface PackedTexts {
@@ -8,13 +8,13 @@ export interface PackedTexts {
   lengths: Uint32Array;
 }
 
-const pattern = workerData as RegExp;
+const { pattern, isLatin1 } = workerData as Needle;
 
 parentPort?.on('message', ({ bytes, lengths }: PackedTexts) => {
   let end = 0;
   const matches = Array.from(lengths, (length) => {
     end += length;
-    return firstMatch(pattern, bytes.subarray(end - length, end));
+    return firstMatch(pattern, bytes.subarray(end - length, end), isLatin1);
   });
   parentPort?.postMessage(matches);
 });

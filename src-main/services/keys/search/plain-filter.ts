@@ -2,6 +2,7 @@
  * A fast prefilter that searches a whole encoded response for a plain text. Most pages of a large cluster have no
  * match, so their keys need not be matched one by one.
  */
+import { parseFieldTerm } from '#common/changes/field-term.ts';
 import { isPlain, type MatchQuery } from './key-matcher.ts';
 
 /** Non-ASCII letters that case-fold to "s" and "k". */
@@ -14,11 +15,11 @@ const PIECE_BYTES = 64 * 1024;
 
 /** Returns the prefilter, or null if the query needs each text to be matched individually. */
 export function plainFilter(query: MatchQuery): ((bytes: Buffer) => boolean) | null {
-  const { text, foldCase } = query;
+  const text = parseFieldTerm(query.text)?.name ?? query.text;
   // The replacement character stands for invalid bytes, so it does not appear in the raw bytes.
-  if (!isPlain(query) || text.includes('\ufffd')) return null;
+  if (!isPlain(query) || query.isLatin1 || text.includes('\ufffd')) return null;
   const hasCase = text.toLowerCase() !== text.toUpperCase();
-  if (!foldCase || !hasCase) return (bytes) => bytes.includes(text);
+  if (!query.foldCase || !hasCase) return (bytes) => bytes.includes(text);
   if (Buffer.byteLength(text) !== text.length) return null;
   const pattern = new RegExp(RegExp.escape(text), 'i');
   const mayBeOdd = /[sk]/i.test(text);

@@ -1,4 +1,5 @@
 import { startsWith } from '#base/bytes.ts';
+import { isFieldTerm } from '#common/changes/field-term.ts';
 import { decodedKey, mayBeEncoded } from '#common/keys/percent-escapes.ts';
 import type { SearchHit } from '#contract/keys/search.ts';
 import type { UnsearchedValues } from '#contract/values/decoded.ts';
@@ -34,16 +35,18 @@ export class RowMatcher {
   readonly #terms: readonly MatchQuery[];
   readonly #filters: readonly ((bytes: Buffer) => boolean)[];
   readonly #decodesKeys: boolean;
+  readonly #hasFields: boolean;
   /** Created on first use, because a matcher may need a thread. */
   readonly #matchers: KeyMatcher[] = [];
 
   /** Throws InvalidArgument for an invalid pattern. */
   constructor(query: RowQuery, values: SearchableValues | undefined) {
-    const { mode, foldCase, text, also = [] } = query;
+    const { mode, foldCase, foldsFieldCase, isLatin1, text, also = [] } = query;
     this.#query = query;
     this.#values = query.inValues ? values : undefined;
     const texts = text === undefined ? also : [text, ...also];
-    this.#terms = texts.map((term) => ({ mode, foldCase, text: term }));
+    this.#terms = texts.map((term) => ({ mode, foldCase, foldsFieldCase, isLatin1, text: term }));
+    this.#hasFields = mode === 'contains' && texts.some(isFieldTerm);
     this.#filters = this.#terms.flatMap((term) => plainFilter(term) ?? []);
     this.#decodesKeys =
       query.decodesKeys === true && (mode === 'regex' || texts.some(mayBeEncoded));
@@ -55,7 +58,7 @@ export class RowMatcher {
     if (decodedKeys.size === 0 && (await this.#cannotMatch(rows))) return [];
     const { exceptPrefix, isForList } = this.#query;
     const kvs = exceptPrefix ? rows.filter(({ key }) => !startsWith(key, exceptPrefix)) : rows;
-    const decoded = await this.#values?.searchable([...kvs]);
+    const decoded = await this.#values?.searchable([...kvs], this.#hasFields);
     let left = kvs.map((kv, i) => {
       const match: Match = { kv, inKey: null, inValue: null };
       return { match, texts: this.#textsOf(kv, decoded?.[i]), row: i };

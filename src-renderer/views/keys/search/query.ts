@@ -1,4 +1,5 @@
 /** Interprets the text of the search box. */
+import { hasFieldTerm } from '#common/changes/typed-words.ts';
 import { percentDecoded } from '#common/keys/percent-escapes.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
 import { displayText, typedBytes } from '#lib/bytes.ts';
@@ -26,7 +27,8 @@ export interface Query extends QueryOptions {
 
 export function parseQuery(text: string, options: QueryOptions, separator: string): Query {
   const isRegex = options.isRegex && text !== '';
-  const listed = isRegex ? { prefix: typedBytes(text) } : parseListed(text);
+  // The string of a field may contain the dots of a range.
+  const listed = isRegex || hasFieldTerm(text) ? { prefix: typedBytes(text) } : parseListed(text);
   const query = { ...options, isRegex, text, listed, within: null, isFolder: false };
   if (listed.rangeEnd !== undefined) return { ...query, terms: [] };
   const termsOf = (part: string) => (isRegex ? [part] : parseSearchWords(part));
@@ -45,7 +47,7 @@ export function meantPrefix({ text, isRegex }: Query): string | null {
     .replace(/^(?:etcdctl\s+)?get\s+/, '')
     .split(/\s+/);
   const [word, ...others] = words.filter((one) => !/^--(?:prefix|keys-only)(?:=true)?$/.test(one));
-  if (isRegex || word === undefined || others.length > 0) return null;
+  if (isRegex || word === undefined || others.length > 0 || hasFieldTerm(text)) return null;
   const prefix = word.replace(/^(["'])(.*)\1$/, '$2').replace(/\*$/, '');
   return prefix === '' || prefix === text.trim() || prefix.includes('*') ? null : prefix;
 }
@@ -53,7 +55,7 @@ export function meantPrefix({ text, isRegex }: Query): string | null {
 /** Returns the regular expression for a word with wildcards, such as `*leader*`, unless that is only a prefix. */
 export function meantPattern({ text, isRegex }: Query): string | null {
   const word = text.trim().replace(/^(["'])(.*)\1$/, '$2');
-  if (isRegex || /\s/.test(word) || !/\*[^*]/.test(word)) return null;
+  if (isRegex || hasFieldTerm(text) || /\s/.test(word) || !/\*[^*]/.test(word)) return null;
   // The user has written a regular expression, but has not turned Regex on.
   if (word.includes('.*')) return word;
   const parts = word.split(/\*+/).map((part) => part.replace(/[\\^$.+?()[\]{}|]/g, '\\$&'));

@@ -1,5 +1,6 @@
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
+import { termPattern } from '#common/changes/field-term.ts';
 import { clientText } from '#common/clients/wording.ts';
 import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
 import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
@@ -130,7 +131,7 @@ export class LocksModel {
   }
 
   #filter(locks: readonly LockItem[]): readonly LockItem[] {
-    const words = typedWords(this.query.toLowerCase());
+    const words = typedWords(this.query);
     return words.reduce((items, word) => items.filter(matcherOf(word)), locks);
   }
 
@@ -165,8 +166,9 @@ export class LocksModel {
 }
 
 function matcherOf(word: string): (lock: LockItem) => boolean {
-  const matchesId = leaseIdMatcher(word);
-  const hasWord = (text: string) => text.toLowerCase().includes(word);
+  const matchesId = leaseIdMatcher(word.toLowerCase());
+  const pattern = termPattern(word);
+  const hasWord = (text: string) => pattern.test(text);
   const matches = ({ value, lease, otherKey, client }: Contender) =>
     hasWord(value.text) ||
     (client !== undefined && hasWord(clientText(client))) ||

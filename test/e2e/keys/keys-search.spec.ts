@@ -6,6 +6,23 @@ const KEYS = 5_000;
 const KINDS = ['orders', 'Users', 'carts'];
 
 test.describe('key search', () => {
+  test('finds the keys with the field at the cursor', async ({ page, target: { client } }) => {
+    for (const [name, id] of Object.entries({ cart: '4', orders: '40', search: '4' }))
+      await client.put(`/routes/${name}`, JSON.stringify({ upstream_id: id, code: 429 }));
+    await goTo(page, 'keys');
+    const rows = page.getByTestId('key-row');
+    await rows.first().click();
+    await page.getByTestId('key-value').getByText('"upstream_id"').click();
+    await page.getByTestId('key-menu').click();
+    await page.getByTestId('menu-key-find-field').click();
+    await expect(page.getByTestId('keys-search')).toHaveValue('"upstream_id": "4"');
+    await expect(rows).toHaveText([/cart/, /search/]);
+    await expect(rows.first().locator('mark')).toHaveText('"upstream_id":"4"');
+    await screenshots(page, 'find-field');
+    await page.goBack();
+    await expect(rows).toHaveCount(3);
+  });
+
   test('finds texts and patterns in keys and values', async ({ page, target: { client } }) => {
     await putMany(client, KEYS, (i) => [
       `/app/${KINDS[i % 3]}/${String(i).padStart(5, '0')}`,

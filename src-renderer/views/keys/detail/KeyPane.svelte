@@ -40,6 +40,7 @@ import DraftTools from './drafts/DraftTools.svelte';
 import type { Draft } from './drafts/draft.svelte.ts';
 import { MAX_DRAFTS } from './drafts/editor.svelte.ts';
 import { type TypingRefusal, ViewerTyping } from './drafts/viewer-typing.svelte.ts';
+import { fieldSearchOf } from './field-search.ts';
 import GoneLease from './GoneLease.svelte';
 import HistoryPane from './HistoryPane.svelte';
 import KeyHeader from './KeyHeader.svelte';
@@ -266,6 +267,21 @@ function showEdit(panel: HTMLElement): void {
   if (draft !== null && draft === begun) reveal(panel);
 }
 
+function findFieldItems(of: Uint8Array): MenuItem[] {
+  const line = typing.readJsonLine();
+  if (line === null) return [];
+  const search = fieldSearchOf(of, line, model.canHide || decoding.isSensitive);
+  const item = {
+    id: 'key-find-field',
+    label: w('findField'),
+    icon: 'search',
+    separated: true,
+  } as const;
+  if ('refusal' in search) return [{ ...item, refusal: w(search.refusal), run: () => {} }];
+  const run = () => app.navigate('keys', { find: search.term, values: '1', key: text });
+  return [{ ...item, run }];
+}
+
 function choose(next: ViewKind | 'auto'): void {
   model.choose(next === 'auto' ? null : next);
   if (next === 'auto' || key === null) return;
@@ -343,7 +359,7 @@ function choose(next: ViewKind | 'auto'): void {
       {cluster}
       {client}
       {preferences}
-      keyItems={() => menuOf(key)}
+      keyItems={() => [...menuOf(key), ...findFieldItems(key)]}
       onexpired={() => void opened.reload()}
     />
     {#if model.isToBeDeleted}

@@ -45,6 +45,7 @@ import {
 } from '@codemirror/view';
 import type { TextMatch } from '#contract/keys/search.ts';
 import { isPressed } from '#lib/keyboard.ts';
+import type { ViewerLine } from '../field-search.ts';
 import type { Issue } from '../issue.ts';
 import { invisibleCharacters } from './code-invisibles.ts';
 import { codeTheme } from './code-theme.ts';
@@ -285,6 +286,13 @@ export class CodeEditorView {
   /** Returns the text and the selection. */
   read(): TextInput {
     return inputOf(this.#view.state);
+  }
+
+  /** Returns the line in which the selection starts, or null if the text is not JSON. */
+  readJsonLine(): ViewerLine | null {
+    const { doc, selection } = this.#view.state;
+    const { from, to } = doc.lineAt(selection.main.from);
+    return this.#current.language === 'json' ? { text: doc.toString(), from, to } : null;
   }
 
   /** Ends the typing in a viewer, if an input method has kept it going. */

@@ -3,6 +3,7 @@ import { applyEdits, type TextInput } from '../code-editor/text-edits.ts';
 import type { TypingListener } from '../code-editor/viewer-input.ts';
 import type { ViewKind } from '../content.ts';
 import type { DetailModel } from '../detail-model.svelte.ts';
+import type { ViewerLine } from '../field-search.ts';
 import { carryInput } from './carry-input.ts';
 import type { Draft } from './draft.svelte.ts';
 
@@ -55,6 +56,11 @@ export class ViewerTyping implements TypingListener {
     const shown = TYPABLE.includes(this.#model.kind) ? this.#viewer?.read() : undefined;
     if (shown === undefined || shown.selection.anchor === shown.selection.head) return null;
     return carryInput(shown, draft.text, draft.language);
+  }
+
+  /** Returns the cursor's line, or null if no viewer shows JSON. */
+  readJsonLine(): ViewerLine | null {
+    return this.#viewer?.readJsonLine() ?? null;
   }
 
   /** Reports an input in a viewer that shows no text. */

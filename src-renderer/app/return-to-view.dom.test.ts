@@ -114,7 +114,7 @@ const CASES: Case[] = [
     respond: async (fake, n) => {
       const progress = { id: `d${n}`, revisions: { left: 9, right: 9 }, read: 0, total: 0 };
       const counts = { left: 0, right: 0, changed: 0 };
-      const rest = { counts, same: n, excluded: 0, isSameStore: true, isDone: true };
+      const rest = { counts, same: n, ignored: 0, excluded: 0, isSameStore: true, isDone: true };
       fake.lastStream('compare.run').push({ ...progress, ...rest });
       fake.lastCall('compare.page').resolve({ rows: [], rowCount: 0, keyCount: 0 });
     },

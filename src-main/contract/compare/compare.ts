@@ -89,6 +89,12 @@ export const COMPARE_CALLS = {
     output: gives<Record<SideName, Uint8Array | null>>(),
     effect: 'app',
   },
+  /** Returns the fields in which the values of a difference differ, for `ignoredFields`. */
+  'compare.fields': {
+    input: z.object({ id, index }).strict(),
+    output: gives<string[]>(),
+    effect: 'app',
+  },
   /** Counts the selected differences, and names the first `limit` of each kind. */
   'compare.preview': {
     input: z
@@ -117,6 +123,8 @@ export const COMPARE_STREAMS = {
         isKey: z.boolean().default(false),
         /** Reports only these keys, as they are named on the left side. */
         within: bulkScope.optional(),
+        /** Keys that differ only in these fields count as equal. Each is a name, or the end of a dotted path. */
+        ignoredFields: z.array(z.string().min(1)).optional(),
       })
       .strict(),
     output: gives<CompareProgress>(),
@@ -172,6 +180,8 @@ export interface CompareProgress {
   total: number;
   counts: Record<CompareKind, number>;
   same: number;
+  /** How many of the `same` keys differ only in ignored fields. */
+  ignored: number;
   /** Keys that are not compared, because one prefix contains the other or their counterpart would be the empty key. */
   excluded: number;
   /** Both sides are one store, through the same connection or two. */

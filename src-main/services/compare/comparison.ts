@@ -35,6 +35,7 @@ import {
   type StoredVersion,
 } from './differences.ts';
 import { GroupedRows } from './grouped-rows.ts';
+import { listIgnorableFields, withoutIgnored } from './ignored-fields.ts';
 import { kindOf, locateSides } from './merge.ts';
 import { type Extent, locate, type ScanPlan, type ScanSide, scanDifferences } from './scan.ts';
 
@@ -124,6 +125,12 @@ export class Comparison {
       left: left && (await differences.valueOf(left)),
       right: right && (await differences.valueOf(right)),
     };
+  }
+
+  async ignorableFields(index: number): Promise<string[]> {
+    const { left, right } = await this.values(index);
+    const [summary = NO_SUMMARY] = await this.summaries([index]);
+    return left && right ? listIgnorableFields([left, right], summary) : [];
   }
 
   preview(
@@ -235,7 +242,7 @@ export class Comparison {
     };
     const revisions = { left: plan.left.revision, right: plan.right.revision };
     const counts = { left: 0, right: 0, changed: 0 };
-    let totals = { read: 0, total: 0, same: 0, excluded: 0 };
+    let totals = { read: 0, total: 0, same: 0, ignored: 0, excluded: 0 };
     const send = (isDone: boolean) =>
       report({
         id: this.id,
@@ -250,7 +257,8 @@ export class Comparison {
     const differences = await Differences.open(this.sides);
     try {
       const isUnchanged = plan.isHistory && revisions.left === revisions.right;
-      const batches = isUnchanged ? [] : scanDifferences(plan, signal);
+      const scanned = isUnchanged ? [] : scanDifferences(plan, signal);
+      const batches = withoutIgnored(scanned, plan.ignoredFields ?? []);
       for await (const { differences: found, ...soFar } of batches) {
         await differences.add(found);
         if (past !== undefined) {

@@ -53,6 +53,7 @@ export function compareHandlers(
       'compare.page': (input) => comparison(input).page(input.filter, input.page, input.earlier),
       'compare.summaries': (input) => comparison(input).summaries(input.indexes),
       'compare.values': (input) => comparison(input).values(input.index),
+      'compare.fields': (input) => comparison(input).ignorableFields(input.index),
       'compare.preview': (input, { signal }) =>
         comparison(input).preview(
           input.selection,

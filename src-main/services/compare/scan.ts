@@ -32,7 +32,7 @@ export interface ScanSide {
   revision: number;
 }
 
-export type Extent = Pick<StreamParsed<'compare.run'>, 'isKey' | 'within'>;
+export type Extent = Pick<StreamParsed<'compare.run'>, 'isKey' | 'within' | 'ignoredFields'>;
 
 export interface ScanPlan extends Record<SideName, ScanSide>, Extent {
   isSameStore: boolean;

@@ -1,4 +1,5 @@
 <script lang="ts">
+import { errorText } from '#api/client.ts';
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import DeferredSummary from '#components/changes/DeferredSummary.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -6,9 +7,11 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
 import ColumnHead from '#components/lists/ColumnHead.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
+import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
+import type { Anchor } from '#components/overlays/Popover.svelte';
 import type { CompareEntry, CompareFolder } from '#contract/compare/compare.ts';
 import { folderOf } from '#contract/compare/kinds.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { displayBytes, displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { omittedLength } from '#lib/text/key-parts.ts';
@@ -22,9 +25,10 @@ interface Props {
   result: CompareResult;
   wording: Wording;
   onapply: (direction: Direction, entry: CompareEntry) => void;
+  onignore: (field: string) => void;
 }
 
-const { result, wording, onapply }: Props = $props();
+const { result, wording, onapply, onignore }: Props = $props();
 const app = useApp();
 const w = useMessages(compareMessages);
 
@@ -36,6 +40,7 @@ const LEASE_CELLS = 10;
 let list: VirtualList | undefined = $state();
 let active = $state(-1);
 let range = $state.raw({ from: 0, to: 0 });
+let menu = $state.raw<{ items: MenuItem[]; anchor: Anchor } | null>(null);
 let widestCells = MIN_KEY_CELLS;
 /** The marks from before the range that is being extended. */
 let anchored = new Marks();
@@ -146,6 +151,29 @@ function open(index: number): void {
   result.openedAt = index;
 }
 
+async function onmenu(index: number, at: DOMRect): Promise<void> {
+  const row = result.rowAt(index);
+  if (row?.kind !== 'changed') return;
+  try {
+    const fields = await result.client.call('compare.fields', { id: result.id, index: row.index });
+    menu = { items: ignoreItems(fields), anchor: { focus, getBoundingClientRect: () => at } };
+  } catch (error) {
+    app.toasts.failed(errorText(error));
+  }
+}
+
+function ignoreItems(fields: readonly string[]): MenuItem[] {
+  const items = fields
+    .filter((field) => !result.sides.ignoredFields?.includes(field))
+    .map((field) => ({
+      id: `ignore-${field}`,
+      label: w('ignoreField', { name: displayText(field) }),
+      run: () => onignore(field),
+    }));
+  const none = { id: 'ignore', label: w('ignoreAnyField'), refusal: w('noField'), run: () => {} };
+  return items.length > 0 ? items : [none];
+}
+
 function onkey(event: KeyboardEvent): void {
   if (event.key !== 'Escape') return;
   if (result.marks.isEmpty) result.opened = null;
@@ -228,6 +256,7 @@ function sizesOf({ left, right }: CompareEntry): string {
     onmarkrange={markRange}
     onmarkall={markAll}
     {onkey}
+    {onmenu}
     {onrange}
     testid="compare-list"
   >
@@ -259,6 +288,7 @@ function sizesOf({ left, right }: CompareEntry): string {
     {/snippet}
   </VirtualList>
 </div>
+<Menu open={menu !== null} anchor={menu?.anchor} label={w('ignoreAnyField')} items={menu?.items ?? []} onclose={() => (menu = null)} />
 
 <style>
   .place {

@@ -22,9 +22,10 @@ interface Props {
   result: CompareResult;
   wording: Wording;
   onapply: (direction: Direction, entry: CompareEntry) => void;
+  onignore: (field: string) => void;
 }
 
-const { client, result, wording, onapply }: Props = $props();
+const { client, result, wording, onapply, onignore }: Props = $props();
 const w = useMessages(compareMessages);
 
 let list: CompareList | undefined = $state();
@@ -74,7 +75,7 @@ function closeDetail(): void {
     </EmptyState>
   {:else}
     <ListWithDetail isOpen={result.opened !== null} listShare={0.5} onshrunk={() => list?.revealOpened()}>
-      <CompareList bind:this={list} {result} {wording} {onapply} />
+      <CompareList bind:this={list} {result} {wording} {onapply} {onignore} />
       {#snippet detail()}
         {#if result.opened !== null}
           {#key result.opened}<CompareDetail {client} {result} entry={result.opened} {wording} {onapply} onclose={closeDetail} />{/key}

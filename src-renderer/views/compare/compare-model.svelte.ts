@@ -14,6 +14,8 @@ export class CompareModel {
   isCancelled = $state(false);
   /** The result is from an earlier visit to the view. */
   isKept = $state(false);
+  /** The fields that the user ignores, until other sides are compared. */
+  ignoredFields = $state.raw<string[]>([]);
   /** The comparison that will replace a kept result. */
   #update = $state.raw<CompareResult | null>(null);
   readonly #client: ContractClient;
@@ -44,6 +46,7 @@ export class CompareModel {
     if (JSON.stringify(request) !== JSON.stringify(this.#request)) {
       this.dispose();
       this.#request = request;
+      this.ignoredFields = [];
       this.#list = { only: request.only, text: '', marks: new Marks() };
     }
     if (!this.result?.isDone) this.refresh();
@@ -62,8 +65,22 @@ export class CompareModel {
     this.isCancelled = false;
     if (!this.#request?.isReady) return;
     const { left, right, isKey, within } = this.#request;
+    const { ignoredFields } = this;
     const sides = { left: sideOf(left), right: sideOf(right), isKey, within: parseScope(within) };
-    this.result = new CompareResult(this.#client, sides, this.#list);
+    this.result = new CompareResult(this.#client, { ...sides, ignoredFields }, this.#list);
+  }
+
+  ignore(field: string): void {
+    this.ignoredFields = [...new Set([...this.ignoredFields, field])];
+    this.refresh();
+  }
+
+  /** Clears the selection, because a selected folder would gain the keys that are listed again. */
+  stopIgnoring(field: string): void {
+    this.ignoredFields = this.ignoredFields.filter((one) => one !== field);
+    this.dispose();
+    this.#list = { ...this.#list, marks: new Marks() };
+    this.refresh();
   }
 
   cancel(): void {

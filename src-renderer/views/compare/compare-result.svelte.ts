@@ -32,6 +32,7 @@ export type CompareRow = ComparePage['rows'][number];
 export type Sides = Record<SideName, CompareSide> & {
   isKey: boolean;
   within?: BulkScope | undefined;
+  ignoredFields?: string[];
 };
 /** The user's filter and selection, which a new comparison of the same sides takes over. */
 export type ListState = Pick<CompareResult, 'only' | 'text' | 'marks'>;

@@ -21,6 +21,7 @@ import type { ApplyChoice } from './apply-run.svelte.ts';
 import CopyDialog from './CopyDialog.svelte';
 import { captionsOf } from './captions.ts';
 import { CompareModel } from './compare-model.svelte.ts';
+import IgnoredFieldsBar from './IgnoredFieldsBar.svelte';
 import { Marks } from './marks.ts';
 import { compareMessages } from './messages.ts';
 import ObstacleList from './ObstacleList.svelte';
@@ -178,6 +179,7 @@ function closeCopy(hasWritten: boolean): void {
     </Notice>
   {/if}
   {#each captions.notices as { text, tone }}<Notice {tone} testid="compare-notice">{text}</Notice>{/each}
+  {#if model.ignoredFields.length > 0}<IgnoredFieldsBar {model} />{/if}
   <div class="body">
     {#if request.isSame}
       <div role="status"><EmptyState title={w('sameSidesTitle')} text={w('sameSidesText')} /></div>
@@ -192,7 +194,7 @@ function closeCopy(hasWritten: boolean): void {
     {:else if result === null}
       <ScanState {model} onchoose={narrow} />
     {:else}
-      <ResultPane {client} {result} {wording} onapply={startApply} />
+      <ResultPane {client} {result} {wording} onapply={startApply} onignore={(field) => model.ignore(field)} />
     {/if}
   </div>
   {#if result !== null}

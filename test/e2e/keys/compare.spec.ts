@@ -15,6 +15,40 @@ async function applyAndClose(page: Page, outcome: string): Promise<void> {
   await page.getByTestId('apply-close').click();
 }
 
+test('Compare ignores a field, and does not apply the keys that differ only there', async ({
+  page,
+  target: { client },
+}) => {
+  const route = (uri: string, time: number) => JSON.stringify({ uri, update_time: time });
+  for (const name of ['cart', 'orders', 'search']) {
+    await client.put(`/blue/${name}`, route(`/${name}`, 1_760_000_000));
+    await client.put(`/green/${name}`, route(name === 'cart' ? '/old' : `/${name}`, 1_770_000_000));
+  }
+  await goTo(page, 'compare');
+  await page.getByTestId('compare-left-prefix').fill('/blue/');
+  await page.getByTestId('compare-right-prefix').fill('/green/');
+  await page.keyboard.press('Enter');
+  const rows = page.getByTestId('compare-row');
+  await expect(rows).toHaveCount(3);
+  await rows.first().click({ button: 'right' });
+  await expect(page.getByRole('menuitem')).toHaveText([/uri/, /update_time/]);
+  await page.getByTestId('menu-ignore-update_time').click();
+  await expect(rows).toHaveText([/cart/]);
+  await expect(page.getByTestId('compare-ignored')).toContainText(
+    /update_time\s+2 keys differ only/,
+  );
+  await screenshots(page, 'compare-ignored');
+
+  await page.getByTestId('compare-apply-right').click();
+  await page.getByTestId('apply-run').click();
+  await expect(page.getByTestId('apply-outcome')).toContainText('1 key');
+  await page.getByTestId('apply-close').click();
+  await expect(page.getByTestId('compare-none')).toBeVisible();
+  await page.getByRole('button', { name: 'Stop ignoring update_time' }).click();
+  await expect(rows).toHaveText([/orders/, /search/]);
+  await expect(page.getByTestId('compare-ignored')).toBeHidden();
+});
+
 test('Compare lists the changes since an entry of History, keeps a selection and reverts it', async ({
   page,
   target: { client },

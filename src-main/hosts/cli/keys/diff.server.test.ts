@@ -70,6 +70,20 @@ describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
     );
   });
 
+  it('counts the keys that differ only in ignored fields as equal', async () => {
+    ctl('put', '/blue/1', '{"uri":"/a","create_time":1,"update_time":1}');
+    ctl('put', '/green/1', '{"uri":"/a","create_time":2,"update_time":2}');
+    const diff = (...fields: string[]) => {
+      const flags = fields.flatMap((field) => ['--ignore-field', field]);
+      return keys('diff', '/blue/', '--to', '/green/', '--endpoints', plain.address, ...flags);
+    };
+    expect(await diff('update_time')).toMatchObject({ code: 1, stdout: '~ /blue/1\n' });
+    const { code, stdout, stderr } = await diff('update_time', 'create_time');
+    expect([code, stdout]).toEqual([0, '']);
+    expect(stderr).toContain('0 different, 1 equal');
+    expect(stderr).toContain('1 key with differences only in update_time, create_time.');
+  });
+
   it('exits with 2 on errors, and keeps ETCDCTL_ credentials from the second cluster', async () => {
     expect((await keys('diff', '--endpoints', plain.address)).code).toBe(2);
     const future = await keys('diff', '--endpoints', plain.address, '--rev', '999');

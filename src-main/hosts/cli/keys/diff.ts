@@ -5,6 +5,7 @@ import { CodedError } from '#base/errors.ts';
 import { shownName } from '#common/escapes.ts';
 import type { CompareRows, SideName, StorePosition } from '#contract/compare/compare.ts';
 import type { CompareKind } from '#contract/compare/kinds.ts';
+import { withoutIgnored } from '#services/compare/ignored-fields.ts';
 import {
   type Difference,
   kindOf,
@@ -49,6 +50,7 @@ export interface DiffFlags extends SecondClusterFlags, EscapeOptions, FileFlags 
   rev?: number;
   toRev?: number;
   skipLeased?: true;
+  ignoreField?: string[];
 }
 
 type Row = CompareRows['rows'][number];
@@ -187,16 +189,19 @@ async function printDifferences(
   flags: DiffFlags,
   output: Output,
 ): Promise<number> {
-  const batches = mergeScans<Row>(sides, {
+  const merged = mergeScans<Row>(sides, {
     isSame: (left, right) => equalBytes(left.value, right.value),
     isSameStore: sides.isSameStore,
   });
+  const batches = withoutIgnored(merged, flags.ignoreField ?? []);
   const counts = { left: 0, right: 0, changed: 0, leased: 0, skipped: 0, same: 0, excluded: 0 };
+  let ignored = 0;
   const status = new StatusLine(output);
   const join = { from: sides.left.prefix, to: sides.right.prefix };
   let hasWarned = false;
-  for await (const { differences, read, total, same, excluded } of batches) {
+  for await (const { differences, read, total, same, excluded, ...batch } of batches) {
     Object.assign(counts, { same, excluded });
+    ignored = batch.ignored;
     let text = '';
     for (const difference of differences) {
       if (isSkipped(difference, flags)) {
@@ -217,6 +222,10 @@ async function printDifferences(
   }
   status.clear();
   output.err(summaryOf(counts, sides));
+  if (flags.ignoreField !== undefined) {
+    const fields = flags.ignoreField.map(shownName).join(', ');
+    output.err(`Counted as equal: ${countKeys(ignored)} with differences only in ${fields}.\n`);
+  }
   const isPartial = sides.left.isPartial ?? sides.right.isPartial;
   if (isPartial) {
     output.err('The comparison is incomplete, because unreadable keys appear to be missing.\n');

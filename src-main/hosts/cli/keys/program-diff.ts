@@ -1,7 +1,7 @@
 /** Defines `raftdeck keys diff`, and the flags that it shares with `copy` and `import`. */
 import { type Command, Option } from 'commander';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
-import { integer, nonEmpty } from '../options.ts';
+import { integer, nonEmpty, severalNonEmpty } from '../options.ts';
 import type { Output } from '../output/output.ts';
 import type { DiffFlags } from './diff.ts';
 
@@ -33,6 +33,11 @@ export function defineDiff(command: Command, output: Output, report: (code: numb
     .option('--to <prefix>', 'the prefix of the second side (default: the same)')
     .option('--to-rev <revision>', 'read the second side at this revision', revision)
     .option('--skip-leased', 'leave out keys that have a lease')
+    .option(
+      '--ignore-field <name>',
+      'ignore this field or dotted path at any depth; may be repeated',
+      severalNonEmpty,
+    )
     .addOption(file.argParser(nonEmpty).conflicts(['snapshot', 'rev']));
   withFileFormat(command)
     .addHelpText('after', DIFF_HELP)

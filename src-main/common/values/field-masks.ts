@@ -98,10 +98,10 @@ export function listCredentials(
   isWanted: (value: string) => boolean,
 ): string[] {
   const own = trees
-    .flatMap(({ root }) => leavesOf(rootField(root)))
+    .flatMap(({ root }) => leavesOf(rootField(root), ({ value }) => isWanted(unquote(value))))
     .filter((leaf) => {
       const value = unquote(leaf.node.value);
-      if (!isWanted(value) || isPlainValue(value)) return false;
+      if (isPlainValue(value)) return false;
       const isAlias = lineageOf(leaf).some(({ node }) => node.isAlias);
       if (!isAlias && (value.length < MIN_COPY_CHARS || isSettingName(leaf.node.name)))
         return false;

@@ -24,8 +24,11 @@ export function shortenPath(
   // A setting is named with its section.
   if (trees[0]?.format === 'toml' || trees[0]?.format === 'settings') length = Math.max(length, 2);
   const name = path.at(-1)?.replace(/\[\d+\]/g, '');
+  // An item has the name of its list.
+  const isNamesake = (leaf: ValueNode, container: ValueNode) =>
+    (leaf.name || container.name) === name;
   for (const { root } of trees) {
-    for (const leaf of leavesOf(rootField(root), name))
+    for (const leaf of leavesOf(rootField(root), isNamesake))
       length = Math.max(length, countDistinguishingNames(field, leaf));
   }
   return keepsSection ? shortenObjectPath(path, length) : path.slice(-length);

@@ -23,8 +23,8 @@ export function readToml(text: string): Parsed {
 class TomlScanner {
   readonly #text: string;
   readonly #comments: ValueNode[] = [];
-  /** The members of the maps that a dotted name or a header may extend. */
-  readonly #members = new Map<ValueNode, Map<string, ValueNode>>();
+  /** The members of each map that a later dotted name or header may extend. */
+  readonly #containers = new Map<ValueNode, Map<string, ValueNode>>();
   #at = 0;
   #line = 1;
 
@@ -48,33 +48,40 @@ class TomlScanner {
     const isItem = this.#skip('[');
     const names = this.#readNames();
     this.#at += isItem ? 2 : 1;
+    const container = this.#open(root, names, isItem ? 'list' : 'map');
+    if (!isItem) {
+      container.isImplicit &&= container.children.length > 0;
+      return [container, names.length];
+    }
     const table = createNode('map', this.#line);
-    if (!isItem) return [this.#insert(root, names, table), names.length];
-    const list = { ...createNode('list', this.#line), isImplicit: true };
-    this.#insert(root, names, list).children.push(table);
+    container.children.push(table);
     return [table, names.length + 1];
   }
 
   #readPair(table: ValueNode, depth: number): void {
     const names = this.#readNames();
+    const parent = this.#open(table, names.slice(0, -1), 'map');
     this.#skip('=');
-    this.#insert(table, names, this.#readValue(depth + names.length));
+    const member = this.#readValue(depth + names.length);
+    member.name = names.at(-1) as string;
+    parent.children.push(member);
   }
 
-  /** Adds a node and the maps on its path, unless they exist. A path continues in the last item of a list. */
-  #insert(table: ValueNode, names: readonly string[], node: ValueNode): ValueNode {
-    return names.reduce((container, name, i) => {
-      const parent = (container.kind === 'list' && container.children.at(-1)) || container;
-      const members = this.#members.getOrInsertComputed(parent, () => new Map());
-      const existing = members.get(name);
-      if (existing) return existing;
-      const child =
-        i === names.length - 1 ? node : { ...createNode('map', node.line), isImplicit: true };
-      child.name = name;
-      parent.children.push(child);
-      members.set(name, child);
-      return child;
-    }, table);
+  /** Returns the container at a path, and creates the missing ones. A path continues in the last item of a list. */
+  #open(table: ValueNode, names: readonly string[], kind: 'map' | 'list'): ValueNode {
+    let node = table;
+    for (const [i, name] of names.entries()) {
+      const parent = node.kind === 'list' ? (node.children.at(-1) as ValueNode) : node;
+      const containers = this.#containers.getOrInsertComputed(parent, () => new Map());
+      node = containers.getOrInsertComputed(name, () => {
+        const child = createNode(i === names.length - 1 ? kind : 'map', this.#line);
+        child.name = name;
+        child.isImplicit = true;
+        parent.children.push(child);
+        return child;
+      });
+    }
+    return node;
   }
 
   #readNames(): string[] {

@@ -76,16 +76,19 @@ export function childFields(parent: Field): Field[] {
   return parent.node.children.map((node, i) => ({ node, parent, step: isList ? i : node.name }));
 }
 
-/** Returns the scalars and the empty containers in a field, or only those with a `name`, which items take from their list. */
-export function leavesOf(field: Field, name?: string, leaves: Field[] = []): Field[] {
+/** Returns the scalars and the empty containers in a field. `isWanted` selects among those below it, before their fields are made. */
+export function leavesOf(
+  field: Field,
+  isWanted?: (leaf: ValueNode, container: ValueNode) => boolean,
+  leaves: Field[] = [],
+): Field[] {
   const { kind, children } = field.node;
   if (children.length === 0) leaves.push(field);
-  children.forEach((node, i) => {
-    const step = kind === 'list' ? i : node.name;
-    const isWanted =
-      name === undefined || node.children.length > 0 || (node.name || field.node.name) === name;
-    if (isWanted) leavesOf({ node, parent: field, step }, name, leaves);
-  });
+  for (let i = 0; i < children.length; i++) {
+    const node = children[i] as ValueNode;
+    if (node.children.length === 0 && isWanted?.(node, field.node) === false) continue;
+    leavesOf({ node, parent: field, step: kind === 'list' ? i : node.name }, isWanted, leaves);
+  }
   return leaves;
 }
 

@@ -3,9 +3,6 @@
  * with `uniqueKeys: false` and call this instead.
  */
 
-/** The library's message for a duplicate key. */
-export const DUPLICATE_KEY = 'Map keys must be unique';
-
 /** The fields of the library's scalars, pairs and collections. */
 interface TreeNode {
   key?: TreeNode | null;

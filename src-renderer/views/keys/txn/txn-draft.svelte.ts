@@ -1,5 +1,5 @@
+import { needsReveal } from '#common/values/preview.ts';
 import { isSensitive } from '#common/values/sensitive.ts';
-import { hasMaskedPreview } from '#components/values/masked-rows.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes, isPlainText, plainText, typedBytes, utf8Encode } from '#lib/bytes.ts';
@@ -137,8 +137,7 @@ function textOf(row: OpRow): TxnText['success'][number] {
 }
 
 function formText({ key, value }: KeyDetail): string | null {
-  if (!isPlainText(value) || isSensitive(key, value) || hasMaskedPreview({ key, value }))
-    return null;
+  if (!isPlainText(value) || isSensitive(key, value) || needsReveal(key, value)) return null;
   const text = plainText(value);
   // A text area drops carriage returns.
   return text.includes('\r') ? null : text;

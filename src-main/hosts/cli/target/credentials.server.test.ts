@@ -290,6 +290,8 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     [['--cert', 'cert.pem'], {}],
     [['--cacert', 'ca.pem'], {}],
   ])('are rejected if they cannot be used: %j %j', async (flags, env) => {
+    // A connection that lacks its password would take the one in --password.
+    await app.client.call('users.logIn', { clusterId: saved.id, name: 'root', password: 'secret' });
     for (const target of [
       ['--cluster', 'saved'],
       ['--endpoints', remote.clientUrl],

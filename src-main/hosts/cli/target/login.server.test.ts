@@ -159,7 +159,7 @@ describe('with RAFTDECK_CLUSTER=prod', () => {
     ['saved', `${LOGIN} keys copy /a --to /b --overwrite --to-cluster staging`],
     ['saved', `${LOGIN} keys diff /a --cluster staging --to-cluster prod`],
     ['saved', `${LOGIN} keys diff /a --endpoints $staging --to-endpoints $prod`],
-    ['users', 'ETCDCTL_PASSWORD=pw clusters status prod'],
+    ['users', 'ETCDCTL_PASSWORD=pw status'],
     ['users', 'ETCDCTL_PASSWORD=pw connections test prod'],
     ['users', 'ETCDCTL_PASSWORD=pw connections edit prod'],
     ['new', `${LOGIN} connections add prod --endpoints $prod`],

@@ -65,6 +65,10 @@ describe.skipIf(!hasEtcd)('a lease ID', inFull, () => {
     const [listed = ''] = (await run('leases')).stdout.split('\n')[1]?.split(' ') ?? [];
     expect(listed).toBe(printed);
     expect(ctl('lease', 'timetolive', '--keys', '--', listed)).toContain('/moved');
+    if (!listed.startsWith('-')) {
+      const [, hinted = ''] = /-- etcdctl (.*)/.exec((await run('leases', listed)).stderr) ?? [];
+      expect(ctl(...hinted.split(' '))).toContain('/moved');
+    }
     ctl('lease', 'revoke', '--', listed);
   });
 });

@@ -3,6 +3,10 @@
 const KEYS_COMMANDS = ['get', 'put', 'del', 'watch'];
 const THROUGH_EXEC = ['auth', 'check', 'elect', 'lock', 'make-mirror', 'role', 'txn', 'user'];
 const LEASE_COMMANDS = ['grant', 'keep-alive', 'revoke', 'timetolive'];
+const CHECK_SNAPSHOT =
+  'to check a snapshot, use raftdeck keys usage --snapshot FILE, which exits with 3 if it is damaged';
+/** What users type after `backup` or `snapshot` to check a file. */
+const CHECKS = ['check', 'status', 'verify'];
 const COMMAND_HINTS: Readonly<Record<string, string>> = {
   alarm: 'use raftdeck status to see the alarms, and raftdeck storage disarm to clear one',
   compaction: 'use raftdeck storage reclaim, which compacts, defragments and disarms',
@@ -38,6 +42,13 @@ function throughExec(command: string): string {
 
 /** `args` start with the names of the command. */
 export function usageError(text: string, args: readonly string[], help: string): string {
+  const [group = '', name = ''] = args;
+  if (['backup', 'snapshot'].includes(group) && CHECKS.includes(name)) {
+    return `raftdeck: unknown command '${group} ${name}'\nhint: ${CHECK_SNAPSHOT}\n`;
+  }
+  if (group === 'leases' && /argument 'list'|too many arguments/.test(text)) {
+    return `raftdeck: leases only lists all leases\nhint: ${leaseHint(text, args)}\n`;
+  }
   const [message = '', ...rest] = text
     .trim()
     .replace(/^error: /, '')
@@ -47,15 +58,19 @@ export function usageError(text: string, args: readonly string[], help: string):
   return `raftdeck: ${message}\nhint: ${etcdctlHint(message, args) ?? fallback}\n`;
 }
 
+function leaseHint(text: string, args: readonly string[]): string {
+  const command = args.find((arg) => LEASE_COMMANDS.includes(arg));
+  if (command !== undefined) return `use ${throughExec(`lease ${command}`)}`;
+  const id = /value '([0-9a-f]{1,16})'/i.exec(text)?.[1] ?? 'ID';
+  return `for one lease, use: raftdeck exec --cluster NAME -- etcdctl lease timetolive ${id} --keys`;
+}
+
 function etcdctlHint(message: string, [group, name = '']: readonly string[]): string | undefined {
   const command = /^unknown command '([^']+)'/.exec(message)?.[1];
   if (command !== undefined) {
     if (KEYS_COMMANDS.includes(command)) return `use raftdeck keys ${command}`;
     if (THROUGH_EXEC.includes(command)) return `use ${throughExec(command)}`;
     return Object.hasOwn(COMMAND_HINTS, command) ? COMMAND_HINTS[command] : undefined;
-  }
-  if (group === 'leases' && LEASE_COMMANDS.includes(name)) {
-    return `use ${throughExec(`lease ${name}`)}`;
   }
   if (group !== 'keys') return undefined;
   if (name === 'lease' && /value '(grant|revoke|list|timetolive|keep-alive)'/.test(message)) {

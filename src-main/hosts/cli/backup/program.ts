@@ -20,6 +20,7 @@ Examples:
   raftdeck backup --cluster prod --to /var/backups/etcd --keep 7
   raftdeck backup --endpoints 10.0.0.1:2379 --to backups --keep 24 --json
   raftdeck backup --cluster prod --node etcd-1 --node etcd-2 --to evidence
+  raftdeck keys usage --snapshot FILE    check a backup, and exit with 3 if it is damaged
 
 Exit codes: 0 success, 1 no backup was made, 2 invalid usage, 3 backup made with a warning.`;
 

@@ -1,3 +1,4 @@
+import { readFile, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { removeDir, startMember, tempDir } from '#test/support/cluster.ts';
@@ -39,5 +40,10 @@ it('raftdeck keys usage ranks prefixes and keys, as text and as JSON', inFull, a
     keys: [{ key: '/b/big', isDeleted: true }, { key: '/a/busy' }],
   });
   expect(await runInProcess([...onFile, '--sort', 'rate'])).toMatchObject({ code: 2 });
+
+  // The hint for `backup verify` names this command.
+  const damaged = await readFile(resolve(dir, file));
+  await writeFile(resolve(dir, file), damaged.fill(0, damaged.length - 8));
+  expect(await runInProcess(onFile)).toMatchObject({ code: 3 });
   expect(await usage('--sort', 'name')).toMatchObject({ code: 2 });
 });

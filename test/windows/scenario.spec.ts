@@ -168,6 +168,18 @@ test('rejects a key as Git Bash rewrites it, unless the rewriting is disabled', 
   await remove(machine, created);
 });
 
+test('refuses to resume a watch into a pipe, but not into a file', async ({ machine }) => {
+  const created = await status(machine, 'clusters create shop --nodes 1');
+  await put(machine, 'first');
+  const watch = 'keys watch --cluster shop /a --rev 1 --resume position';
+  const piped = await machine.script([`raftdeck ${watch} 2>&1 | sort`]);
+  expect(piped).toContain('--resume cannot write to a pipe');
+  const toFile = machine.launch(watch);
+  await toFile.printed(/first/);
+  await toFile.interrupt();
+  await remove(machine, created);
+});
+
 test('advertises a name for the containers of Docker Desktop', async ({ machine }) => {
   const run = 'run --client-host host.docker.internal=127.0.0.1 --';
   const printed = await machine.raftdeck(`${run} node -p process.env.ETCD_ADVERTISED_ENDPOINTS`);

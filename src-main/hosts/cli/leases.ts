@@ -9,8 +9,9 @@ import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './keys/escaping.ts';
 import { jsonLine } from './keys/read.ts';
+import { type LeaseRow, leaseTable } from './lease-table.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
-import { table } from './output/table.ts';
+import { columnsOf } from './output/terminal.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 
 const OVERDUE_NOTE =
@@ -43,9 +44,7 @@ export function listLeases(flags: LeasesFlags, output: Output): Promise<number> 
     else if (leases.length === 0) output.err('No leases.\n');
     else {
       const rows = leases.map((lease) => toRow(lease, claimsOf(lease), flags));
-      await output.write(
-        table([['LEASE', 'TTL', 'GRANTED', 'KEYS', 'FIRST KEY', 'LOCKS'], ...rows]),
-      );
+      await output.write(leaseTable(rows, columnsOf(process.stdout)));
     }
     if (leases.some(({ overdueSeconds }) => overdueSeconds !== undefined)) output.err(OVERDUE_NOTE);
     if (locks.some(({ waiters, waiting }) => waiters.length < waiting)) {
@@ -115,7 +114,7 @@ function toJson(lease: Lease, claims: readonly Claim[]): string {
   });
 }
 
-function toRow(lease: Lease, claims: readonly Claim[], escaping: EscapeOptions): string[] {
+function toRow(lease: Lease, claims: readonly Claim[], escaping: EscapeOptions): LeaseRow {
   const { id, ttl, grantedTtl, overdueSeconds, keys } = lease;
   const locks = claims.map(({ lock, position }) => {
     const name = formatBytes(lock.name, escaping);
@@ -128,5 +127,6 @@ function toRow(lease: Lease, claims: readonly Claim[], escaping: EscapeOptions):
   const count = String(keys?.length ?? '?');
   const client = claims[0]?.client;
   const subject = client === undefined ? '' : `${clientText(client)} `;
-  return [formatLeaseId(id), left, `${grantedTtl} s`, count, first, subject + locks.join(', ')];
+  const numbers = [formatLeaseId(id), left, `${grantedTtl} s`, count];
+  return { numbers, firstKey: first, locks: subject + locks.join(', ') };
 }

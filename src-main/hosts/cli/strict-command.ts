@@ -1,6 +1,15 @@
 /** A command whose options never take another option as their value. Commander's would take any next argument. */
-import { Command, type ErrorOptions, type Option, type ParseOptionsResult } from 'commander';
+import {
+  type AddHelpTextContext,
+  type AddHelpTextPosition,
+  Command,
+  type ErrorOptions,
+  type Help,
+  type Option,
+  type ParseOptionsResult,
+} from 'commander';
 import { UsageError } from './output/output.ts';
+import { MIN_COLUMNS, wrapHelp } from './output/wrap.ts';
 
 const PREFIX = '--prefix';
 /** Matches unknown options too, so that a misspelled --dry-run does not become a value. */
@@ -17,6 +26,24 @@ export class StrictCommand extends Command {
   override passThroughOptions(passesThrough = true): this {
     this.#passesThrough = passesThrough;
     return super.passThroughOptions(passesThrough);
+  }
+
+  /** By default, Commander does not wrap beside the long terms of the main help, even on 80 columns. */
+  override createHelp(): Help {
+    const help = super.createHelp();
+    if (process.stdout.isTTY) help.minWidthToWrap = MIN_COLUMNS;
+    return help;
+  }
+
+  /** Commander wraps only the descriptions of commands and options. */
+  override addHelpText(
+    position: AddHelpTextPosition,
+    text: string | ((context: AddHelpTextContext) => string),
+  ): this {
+    return super.addHelpText(position, (context) => {
+      const stream = context.error ? process.stderr : process.stdout;
+      return wrapHelp(typeof text === 'string' ? text : text(context), stream);
+    });
   }
 
   /** Omits Commander's list of surplus arguments, which may contain a password or a value. */

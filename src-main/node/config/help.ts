@@ -1,7 +1,7 @@
 import type { Flag } from './flag.ts';
 import { FLAGS } from './flags.ts';
 
-const WIDTH = 100;
+const MAX_WIDTH = 100;
 const INDENT = 8;
 
 /** Returns the text of `raftdeck node --help`. */
@@ -9,10 +9,12 @@ export function helpText(): string {
   const lines = [
     'Usage: raftdeck node [flags]',
     '',
-    "Run an etcd-compatible node in the foreground. Accepts etcd's flags and environment variables:",
-    'ETCD_INITIAL_CLUSTER sets --initial-cluster. A flag and its variable cannot both be set.',
+    "Run an etcd-compatible node in the foreground. Accepts etcd's flags and",
+    'environment variables: ETCD_INITIAL_CLUSTER sets --initial-cluster.',
+    'A flag and its variable cannot both be set.',
     'Durations are written as 500ms, 30s, 1h30m.',
-    '--config-file <file> reads an etcd YAML configuration file and ignores all flags and variables.',
+    '--config-file <file> reads an etcd YAML configuration file and ignores all',
+    'flags and variables.',
     'Most other etcd flags are accepted and ignored; the log explains why.',
     '',
   ];
@@ -25,10 +27,11 @@ export function helpText(): string {
 }
 
 function wrap(text: string): string[] {
+  const width = Math.min(MAX_WIDTH, process.stdout.columns || MAX_WIDTH);
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(' ')) {
-    if (line !== '' && INDENT + line.length + 1 + word.length > WIDTH) {
+    if (line !== '' && INDENT + line.length + 1 + word.length > width) {
       lines.push(line);
       line = '';
     }

@@ -7,6 +7,7 @@ import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import { checksText, diagnosisJson, findingsText } from '../doctor/diagnosis-report.ts';
 import { environmentLines } from '../environment.ts';
 import { table } from '../output/table.ts';
+import { wrapProse } from '../output/wrap.ts';
 import { errorLines, healthOf, reportedHealth, tlsNote } from '../status/health.ts';
 import type { Route } from '../target/route.ts';
 import { clientHostJson, clientHostLines, exposureNote } from './client-host.ts';
@@ -71,6 +72,7 @@ function nodeJson({ name, role, process, clientUrl, peerUrl, version, error }: N
 export function statusTable(overview: ClusterOverview, route: Route): string {
   const { cluster, nodes } = overview;
   const environment = environmentLines(runningEndpoints(overview), cluster.certificates);
+  const prose = (text: string) => wrapProse(`${text}\n`, process.stdout);
   const rows = nodes.map((node) => [
     node.name,
     node.role,
@@ -80,9 +82,9 @@ export function statusTable(overview: ClusterOverview, route: Route): string {
     noteOf(node),
   ]);
   return [
-    `${healthOf(overview).sentence}\n${detailsText(overview)}\n`,
+    prose(`${healthOf(overview).sentence}\n${detailsText(overview)}`),
     table([['NODE', 'ROLE', 'PROCESS', 'PID', 'CLIENTS', ''], ...rows], '  '),
-    ...[...errorLines(overview), ...clientHostLines(cluster)].map((line) => `${line}\n`),
+    ...[...errorLines(overview), ...clientHostLines(cluster)].map(prose),
     findingsText(overview, route),
     cluster.upCount === 0 || !can(cluster, 'processes') ? '' : `\n${environment.join('\n')}\n`,
   ].join('');

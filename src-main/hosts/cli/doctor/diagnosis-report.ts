@@ -11,6 +11,7 @@ import {
 } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { diagnosisMessage } from '#messages/diagnosis.ts';
+import { wrapProse } from '../output/wrap.ts';
 import { healthOf } from '../status/health.ts';
 import type { Route } from '../target/route.ts';
 import { commandLineFor, connectionNotes } from './plan-commands.ts';
@@ -66,7 +67,10 @@ export function verdictText(overview: ClusterOverview): string {
   const n = groupFindings(overview.diagnosis.findings.filter(isProblem)).length;
   const none = `No problem found${unknown.length === 0 ? '' : `, but ${unknown.join(' and ')}`}`;
   const found = n === 0 ? none : `${n} ${n === 1 ? 'problem' : 'problems'} found`;
-  return `${healthOf(overview, unknown.length > 0).sentence}\n${found}; ${checksText(overview)}.\n`;
+  return wrapProse(
+    `${healthOf(overview, unknown.length > 0).sentence}\n${found}; ${checksText(overview)}.\n`,
+    process.stdout,
+  );
 }
 
 /** Returns whether a voter's data was not compared. etcd returns no hash for a learner. */
@@ -94,7 +98,9 @@ export function findingsText(overview: ClusterOverview, route: Route): string {
   });
   return [
     ...blocks.map((lines) => `\n${printable(lines)}\n`),
-    ...connectionNotes(overview, route).map((note) => `\nNote: ${note}\n`),
+    ...connectionNotes(overview, route).map((note) =>
+      wrapProse(`\nNote: ${note}\n`, process.stdout),
+    ),
     stepsText(diagnosis.steps, commandLineFor(overview, route)),
     deploymentText(diagnosis.steps, diagnosis.deployment),
   ].join('');
@@ -116,7 +122,10 @@ export function skippedText({ diagnosis }: ClusterOverview): string {
   if (gaps.length === 0) return '';
   if (diagnosis.findings.some(({ id }) => id === 'no-quorum')) {
     const n = new Set(gaps.map(({ id }) => id)).size;
-    return `\nWithout a quorum, ${n} of the checks could not examine everything. --json lists them.\n`;
+    return wrapProse(
+      `\nWithout a quorum, ${n} of the checks could not examine everything. --json lists them.\n`,
+      process.stdout,
+    );
   }
   const lines = [...Map.groupBy(gaps, ({ reason }) => reason.text)].map(([reason, group]) => {
     const ids = new Set<CheckId>(group.map(({ id }) => id));

@@ -15,6 +15,7 @@ import { CallError } from '#hosts/control/client.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import { Backoff } from '#remote/retry-policy.ts';
 import type { WitnessQuery } from '#remote/watch/watch-evidence.ts';
+import { userShell } from '../environment.ts';
 import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
 import { checkCommand } from '../run/child-command.ts';
 import { Shutdown } from '../shutdown.ts';
@@ -61,7 +62,9 @@ export async function watchKeys(
   if (flags.program !== undefined) await checkCommand(flags.program[0]);
   else if (flags.resume !== undefined && output.isPipe?.()) {
     const message = '--resume cannot write to a pipe, which loses its changes if the reader fails';
-    const hint = 'append to a file with >> FILE, or add -- PROGRAM to run it for each change';
+    // PowerShell gives a program a pipe even for `>> FILE`.
+    const where = userShell() === 'powershell' ? ' in cmd' : '';
+    const hint = `append to a file with >> FILE${where}, or add -- PROGRAM to run it for each change`;
     throw new UsageError(message, hint);
   }
   const position = await PositionFile.load(flags, range, output);

@@ -2,6 +2,7 @@ import { fstatSync } from 'node:fs';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { StandardStream, standardOutput } from '#base/standard-stream.ts';
 import { shownName } from '#common/escapes.ts';
+import { wrapProse } from './wrap.ts';
 
 export const EXIT_OK = 0;
 export const EXIT_FAILURE = 1;
@@ -39,10 +40,11 @@ export function processOutput(): Output {
   const stderr = new StandardStream('standard error', process.stderr);
   const isPipe = (): boolean => {
     const stdout = fstatSync(process.stdout.fd);
-    // Node gives its child processes sockets as pipes.
-    return stdout.isFIFO() || stdout.isSocket();
+    // On Windows, `isFIFO` and `isSocket` are always false.
+    return !stdout.isFile() && !stdout.isCharacterDevice();
   };
-  return { ...streamOutput(standardOutput(), stderr), isPipe };
+  const err = (text: string): void => stderr.send(wrapProse(text, process.stderr));
+  return { ...streamOutput(standardOutput(), stderr), err, isPipe };
 }
 
 export function streamOutput(stdout: StandardStream, stderr: StandardStream): Output {

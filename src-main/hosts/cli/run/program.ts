@@ -13,8 +13,8 @@ The command finds the cluster in ETCDCTL_ENDPOINTS and ETCD_ENDPOINTS. It is sta
 not by a shell. When it exits, the nodes are stopped and their data is deleted.
 
 --env replaces those variables. A template may contain {endpoints}, {endpoint}, {addresses},
-{host} and {port}, and with --tls {ca}, {cert} and {key}. etcdctl rejects --endpoints while
-ETCDCTL_ENDPOINTS is set, so a suite that passes that flag needs --env.
+{host} and {port}, and with --tls {ca}, {cert} and {key}. A suite that passes --endpoints needs
+--env, because etcdctl rejects that flag while ETCDCTL_ENDPOINTS is set.
 
 With --client-host, ETCD_ADVERTISED_ENDPOINTS and {advertised} have the URLs for a container.
 

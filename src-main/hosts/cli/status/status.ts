@@ -9,6 +9,7 @@ import { examined, overviewWhere } from '../clusters/cluster-state.ts';
 import { findCluster } from '../clusters/find-cluster.ts';
 import { withSharedFolder } from '../data-folder.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { wrapProse } from '../output/wrap.ts';
 import { suggest } from '../suggested-command.ts';
 import { type ClusterFlags, withCluster } from '../target/cluster.ts';
 import { type Explained, explainFailedConnection } from '../target/failed-connection.ts';
@@ -73,7 +74,7 @@ async function showAll(flags: StatusFlags, output: Output): Promise<number> {
   });
   for (const overview of overviews) {
     const route = { cluster: overview.cluster.id, dataDir: flags.dataDir, credentials: [] };
-    output.out(flags.json ? jsonOf(overview, route) : lineOf(overview));
+    output.out(flags.json ? jsonOf(overview, route) : wrapProse(lineOf(overview), process.stdout));
   }
   return overviews.some(failsHealthCheck) ? EXIT_FAILURE : EXIT_OK;
 }
@@ -97,7 +98,8 @@ async function showOne(flags: StatusFlags, output: Output): Promise<number> {
   } else {
     const problems = problemLines(overview).map((line) => `${line}\n`);
     const { sentence } = healthOf(overview);
-    output.out(`${sentence}\n\n${memberTable(overview)}\n${problems.join('')}`);
+    const text = `${sentence}\n\n${memberTable(overview)}\n${problems.join('')}`;
+    output.out(wrapProse(text, process.stdout));
     output.err(hint === undefined ? nextStep(overview, route) : `hint: ${hint}\n`);
   }
   if (failsHealthCheck(overview)) return EXIT_FAILURE;

@@ -17,6 +17,8 @@ export interface Confirmed {
   confirm?: string | undefined;
   /** Names or ids of protected connections that have the same etcd cluster ID, but lead to a different cluster. */
   distinctFrom?: string[] | undefined;
+  /** The app rejects the request if the contract declares that it changes a cluster. */
+  dryRun?: true | undefined;
 }
 
 export type ServerFrame =

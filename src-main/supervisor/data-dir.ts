@@ -21,7 +21,7 @@ import type { SupervisorErrorCode } from './errors.ts';
 import { MARKER_FILE } from './layout.ts';
 import { ownerHint } from './owner-hint.ts';
 
-export { defaultDataDir, MARKER_FILE };
+export { MARKER_FILE };
 
 /** The default folder of `raftdeck up`, inside the app's. */
 export const UP_FOLDER = 'up';

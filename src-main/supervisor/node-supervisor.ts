@@ -13,7 +13,6 @@ import type { ClusterDefinition, NodeDefinition } from './definition.ts';
 import type { SupervisorErrorCode } from './errors.ts';
 import type { ChildExit, ChildHandle, Launcher, LaunchSpec } from './launcher.ts';
 import { clientUrl, type NodePaths, peerUrl } from './layout.ts';
-import { explainExit } from './logs/explain-exit.ts';
 import type { LogTail } from './logs/log-tail.ts';
 import { logsToStderr, nodeArgs, nodeEnvironment, storageFlagsIn } from './node-args.ts';
 import { type NodeProcess, pause, prepareControl, requestStop, resume } from './node-commands.ts';
@@ -467,7 +466,7 @@ export class NodeSupervisor {
     return !this.#isEtcd && exit.code === CONFIGURATION_EXIT_CODE;
   }
 
-  async #explain({ signal }: ChildExit): ReturnType<typeof explainExit> {
+  async #explain({ signal }: ChildExit): Promise<Pick<NodeExit, 'reason' | 'knownCause'>> {
     const { cluster, paths, tail } = this.#options;
     await tail.poll();
     const stderr = { path: paths.stderrFile, offset: this.#stderrOffset };
@@ -476,6 +475,8 @@ export class NodeSupervisor {
       stderr: logsToStderr(cluster(), paths) ? undefined : stderr,
       isOnDatabase: cluster().engine.kind === 'database',
     };
+    // The rules for logs are large, and most commands see no crash.
+    const { explainExit } = await import('./logs/explain-exit.ts');
     return explainExit(output, signal !== null);
   }
 

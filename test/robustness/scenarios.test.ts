@@ -133,8 +133,8 @@ async function playEdited(scenario: Scenario): Promise<ScenarioProgress | undefi
   const times = { clock: systemClock, wallClockMs: Date.now };
   const service = new ScenarioService(async () => [scenario], times);
   const reports: ScenarioProgress[] = [];
+  const cluster = await app.clusters.get(clusterId).equipped();
   await new Promise<void>((end) => {
-    const cluster = app.clusters.get(clusterId);
     const push = (progress: ScenarioProgress) => {
       reports.push(progress);
       if (progress.waitsAfter !== null) service.next(cluster, progress.waitsAfter);

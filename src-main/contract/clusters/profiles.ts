@@ -4,6 +4,7 @@ import { clusterId, inCluster } from '../fields.ts';
 import { isEndpoint, readAddress } from './address.ts';
 import { secretFile, viaKubernetes } from './kubernetes.ts';
 import { clusterName, requiresFreeName } from './local.ts';
+import { MAX_PEM_CHARS } from './pem-limit.ts';
 import { productOf, readStoreAddress } from './store-address.ts';
 import type { ClusterSummary, TlsFacts } from './summary.ts';
 
@@ -11,7 +12,6 @@ export type { PemView } from './summary.ts';
 
 /** Calls on the connection settings of remote clusters: endpoints, TLS, login and tunnel. */
 
-export const MAX_PEM_CHARS = 256 * 1024;
 export const MAX_ENDPOINTS = 32;
 export const MAX_PROFILES_CHARS = 1024 * 1024;
 

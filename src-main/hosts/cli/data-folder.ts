@@ -22,7 +22,7 @@ export interface DataFolderOptions
   confirm?: string;
   /** Protected connections whose cluster ID matches only by coincidence. */
   distinctFrom?: string[];
-  /** The client rejects every write. */
+  /** The app rejects every write. */
   dryRun?: true;
   /** If false, passwords given to this command's own app are not saved. */
   keepsSecrets?: boolean;
@@ -45,7 +45,7 @@ export async function withDataFolder<T>(
   client.distinctFrom = options.distinctFrom;
   client.dataDir = options.dataDir;
   try {
-    if (options.dryRun) await client.forbidWrites();
+    if (options.dryRun) client.forbidWrites();
     return await work(client, isOwn);
   } catch (error) {
     client.throwIfFailed();

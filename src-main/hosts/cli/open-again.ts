@@ -1,5 +1,6 @@
 /** Shows the running app when the user starts it a second time. */
-import { connectToApp, runningAddress } from '../control/client.ts';
+import { runningAddress } from '../control/browser-address.ts';
+import { connectToApp } from '../control/client.ts';
 import { incompatibleApp } from './app-version.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
 

@@ -7,7 +7,7 @@ import { findSnapshotArtifact } from '#base/test-artifacts.ts';
 import { openFile } from '#services/snapshots/files.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import { openAppWindow } from '../browser/app-window.ts';
-import { runningAddress } from '../control/client.ts';
+import { runningAddress } from '../control/browser-address.ts';
 import { type AppOptions, runApp } from './app.ts';
 import { connectToCurrentApp } from './app-version.ts';
 import { hasDisplay } from './display.ts';

@@ -95,7 +95,7 @@ export function buildProgram(
       outputError: (text, write) => write(usageError(text, args, helpFor(program, args))),
     })
     .addHelpText('after', () => `${EXAMPLES}\n\nManual: ${pathToFileURL(manualFile())}`);
-  const definitions: Record<string, typeof addKeys> = {
+  const definitions: Record<string, typeof addStatus> = {
     app: (...parts) => addApp(...parts, isNoCommand(args[0])),
     open: addOpen,
     serve: addServe,
@@ -105,7 +105,7 @@ export function buildProgram(
     clusters: (...parts) => addClusters(...parts, isNoCommand(args[1])),
     nodes: addNodes,
     connections: (...parts) => addConnections(...parts, isNoCommand(args[1])),
-    keys: addKeys,
+    keys: (...parts) => addKeys(...parts, args[0] === 'keys' ? args[1] : undefined),
     leases: addLeases,
     requests: addRequests,
     storage: addStorage,

@@ -4,55 +4,27 @@
  *
  *     {"version":1,"pid":4711,"path":"/home/…/raftdeck/control.sock","token":"q3…"}
  */
-import { randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { systemErrorCode } from '#base/errors.ts';
-import { writeFileAtomic } from '#base/fs/atomic-file.ts';
-import { cleanUp } from '#base/fs/clean-up.ts';
-import { privateSocketPath, removePrivateSocket } from '#base/fs/socket-folder.ts';
 
-const FILE = 'control.json';
-const TOKEN_BYTES = 32;
-
-const addressSchema = z.object({
-  version: z.literal(1),
-  pid: z.number().int().positive(),
+export interface ControlAddress {
+  version: 1;
+  pid: number;
   /** A Unix socket, or a named pipe on Windows. */
-  path: z.string().min(1),
-  token: z.string().min(1),
-});
-export type ControlAddress = z.infer<typeof addressSchema>;
-
-const appAddressSchema = z.object({ url: z.string(), urlToOpen: z.string() });
-/** The browser addresses of the app: one with the permanent token, and one with a single-use token. */
-export type AppAddress = z.infer<typeof appAddressSchema>;
-
-/** Returns null if the app has no browser address. */
-export function parseAppAddress(text: string): AppAddress | null {
-  return text === '' ? null : appAddressSchema.parse(JSON.parse(text));
+  path: string;
+  token: string;
 }
 
-/** Returns a new control address without writing it. The caller must hold the data folder's lock. */
-export async function newAddress(
-  dataDir: string,
-  platform: NodeJS.Platform = process.platform,
-): Promise<ControlAddress> {
-  const token = randomBytes(TOKEN_BYTES).toString('base64url');
-  return { version: 1, pid: process.pid, path: privateSocketPath(dataDir, platform), token };
-}
-
-export function writeAddress(dataDir: string, address: ControlAddress): Promise<void> {
-  return writeFileAtomic(join(dataDir, FILE), `${JSON.stringify(address)}\n`);
+export function addressFile(dataDir: string): string {
+  return join(dataDir, 'control.json');
 }
 
 /** Returns null if no app has written an address. The app that wrote it may have exited. */
-export async function readAddress(dataDir: string): Promise<ControlAddress | null> {
+export function readAddress(dataDir: string): ControlAddress | null {
   try {
-    const text = await readFile(join(dataDir, FILE), 'utf8');
-    const parsed = addressSchema.safeParse(JSON.parse(text));
-    return parsed.success ? parsed.data : null;
+    const stored = JSON.parse(readFileSync(addressFile(dataDir), 'utf8'));
+    return isAddress(stored ?? {}) ? stored : null;
   } catch (error) {
     // If the data folder is a file, the code that opens the folder reports that.
     const isMissing = ['ENOENT', 'ENOTDIR'].includes(systemErrorCode(error) ?? '');
@@ -61,7 +33,8 @@ export async function readAddress(dataDir: string): Promise<ControlAddress | nul
   }
 }
 
-export async function removeAddress(dataDir: string, address: ControlAddress): Promise<void> {
-  await cleanUp(join(dataDir, FILE));
-  removePrivateSocket(dataDir, address.path);
+/** It has no schema, because a command that uses the running app does not load zod. */
+function isAddress({ version, pid, path, token }: Record<string, unknown>): boolean {
+  const isText = (value: unknown) => typeof value === 'string' && value !== '';
+  return version === 1 && Number.isInteger(pid) && Number(pid) > 0 && isText(path) && isText(token);
 }

@@ -1,8 +1,6 @@
 /** A contract client for the command line, connected to an app in this process or to a running one. */
 
-import { request } from 'node:http';
 import { connect as connectSocket } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { encode } from '@msgpack/msgpack';
 import { CodedError } from '#base/errors.ts';
 import type { CallInput, CallName, CallOutput } from '#contract/calls.ts';
@@ -11,14 +9,15 @@ import type { ContractError, ContractErrorCode } from '#contract/errors.ts';
 import type { StreamInput, StreamItem, StreamName } from '#contract/streams.ts';
 import {
   type ClientFrame,
-  MAX_FRAME_BYTES,
+  type Confirmed,
   type ServerFrame,
   STREAM_CREDITS,
 } from '#contract/wire.ts';
 import type { App } from '#services/app/app.ts';
 import { decodeFrame } from '../browser/frame-codec.ts';
-import { type AppAddress, type ControlAddress, parseAppAddress, readAddress } from './address.ts';
-import { Heartbeat, MAX_SILENCE_MS, SilentAppError } from './heartbeat.ts';
+import { type ControlAddress, readAddress } from './address.ts';
+import { Heartbeat, SilentAppError } from './heartbeat.ts';
+import { LocalWebSocket } from './local-web-socket.ts';
 
 interface Waiting {
   onFrame(frame: ServerFrame): void;
@@ -46,9 +45,8 @@ export class ContractClient {
   #nextId = 1;
   #isClosed = false;
   #closeReason: Error | undefined;
-  /** The calls and streams that this connection never sends. */
-  #forbidden: ReadonlySet<string> = new Set();
-  /** The calls and streams that it has sent. */
+  #dryRun: true | undefined;
+  /** The calls and streams that this connection has sent. */
   readonly #sent = new Set<string>();
 
   constructor(send: (frame: ClientFrame) => void, close: () => void) {
@@ -56,9 +54,9 @@ export class ContractClient {
     this.#close = close;
   }
 
-  /** Permanently rejects everything that the contract declares to change a cluster. */
-  async forbidWrites(): Promise<void> {
-    this.#forbidden = await listWrites();
+  /** From now on, the app rejects everything that the contract declares to change a cluster. */
+  forbidWrites(): void {
+    this.#dryRun = true;
   }
 
   /** Returns whether this connection has sent anything that the contract declares to change a cluster. */
@@ -71,14 +69,7 @@ export class ContractClient {
     const before = this.beforeRequest?.(name, input);
     if (before !== undefined) await before;
     return this.#request(
-      (id) => ({
-        t: 'call',
-        id,
-        name,
-        input,
-        confirm: this.confirm,
-        distinctFrom: this.distinctFrom,
-      }),
+      (id) => ({ t: 'call', id, name, input, ...this.#confirmed() }),
       (frame, resolve, reject) => {
         if (frame.t === 'result') resolve(frame.output as CallOutput<N>);
         else if (frame.t === 'error') reject(new CallError(frame.error, name, input));
@@ -103,15 +94,7 @@ export class ContractClient {
     return this.#request<boolean>(
       (id) => {
         streamId = id;
-        return {
-          t: 'open',
-          id,
-          name,
-          input,
-          credits: STREAM_CREDITS,
-          confirm: this.confirm,
-          distinctFrom: this.distinctFrom,
-        };
+        return { t: 'open', id, name, input, credits: STREAM_CREDITS, ...this.#confirmed() };
       },
       (frame, resolve, reject) => {
         if (frame.t === 'items') for (const item of frame.items) onArrival?.(item as StreamItem<N>);
@@ -161,6 +144,10 @@ export class ContractClient {
     if (this.#closeReason !== undefined) throw this.#closeReason;
   }
 
+  #confirmed(): Confirmed {
+    return { confirm: this.confirm, distinctFrom: this.distinctFrom, dryRun: this.#dryRun };
+  }
+
   #request<T>(
     frameOf: (id: number) => ClientFrame,
     onFrame: (
@@ -178,10 +165,6 @@ export class ContractClient {
         );
       if (this.#isClosed) return onClose();
       const request = frameOf(id);
-      if ('name' in request && this.#forbidden.has(request.name)) {
-        const message = `a dry run cannot write, so ${request.name} was not sent`;
-        throw new CodedError<ContractErrorCode>('PermissionDenied', message);
-      }
       if ('name' in request) this.#sent.add(request.name);
       this.#waiting.set(id, { onFrame: (frame) => onFrame(frame, resolve, reject), onClose });
       this.#send(request);
@@ -228,47 +211,22 @@ export async function connectToApp(
   dataDir: string,
   limits: readonly WaitLimit[] = [],
 ): Promise<ContractClient | null> {
-  const address = await readAddress(dataDir);
+  const address = readAddress(dataDir);
   return address === null ? null : connect(address, limits);
-}
-
-/**
- * Returns the browser address of the app that holds this data folder, or null if there is no app or it uses Electron.
- */
-export async function runningAddress(dataDir: string): Promise<AppAddress | null> {
-  const address = await readAddress(dataDir);
-  if (address === null) return null;
-  const headers = { Authorization: `Bearer ${address.token}` };
-  return new Promise((resolve) => {
-    const signal = AbortSignal.timeout(MAX_SILENCE_MS);
-    request({ socketPath: address.path, headers, signal }, (response) => {
-      text(response).then(
-        (body) => resolve(parseAppAddress(body)),
-        () => resolve(null),
-      );
-    })
-      .once('error', () => resolve(null))
-      .end();
-  });
 }
 
 async function connect(
   { pid, path, token }: ControlAddress,
   limits: readonly WaitLimit[],
 ): Promise<ContractClient | null> {
-  // Imported lazily, because a command that runs its own app needs no socket.
-  const { WebSocket } = await import('ws');
   const connection = connectSocket(path);
-  const socket = new WebSocket('ws://localhost/', {
-    createConnection: () => connection,
-    headers: { Authorization: `Bearer ${token}` },
-    maxPayload: MAX_FRAME_BYTES,
-    perMessageDeflate: false,
-  });
+  const socket = new LocalWebSocket(connection, token, (message) =>
+    client.receive(decodeFrame(message) as ServerFrame),
+  );
   const client = new ContractClient(
     (frame) => socket.send(encode(frame, { ignoreUndefined: true })),
     // A closing handshake would wait for a suspended app.
-    () => socket.terminate(),
+    () => connection.destroy(),
   );
   let isOpen = false;
   const heartbeat = new Heartbeat({
@@ -282,20 +240,13 @@ async function connect(
   });
   client.findObstacle = () =>
     isOpen && !heartbeat.isSilent ? undefined : new SilentAppError(pid, isOpen);
-  socket.on('message', (data: Buffer) => client.receive(decodeFrame(data) as ServerFrame));
-  socket.on('close', () => {
+  connection.on('close', () => {
     heartbeat.dispose();
     client.close();
   });
-  await new Promise<void>((resolve) => {
-    // The address is stale: nothing listens there, or another process does.
-    socket.on('error', () => resolve());
-    socket.once('open', () => {
-      isOpen = true;
-      resolve();
-    });
-    for (const limit of limits) limitClient(client, limit);
-  });
+  for (const limit of limits) limitClient(client, limit);
+  // The address may be stale: nothing listens there, or another process does.
+  isOpen = await socket.opened;
   client.throwIfFailed();
   return isOpen ? client : null;
 }

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '#base/logger.ts';
 import { type App, createApp } from '#services/app/app.ts';
-import { newAddress, readAddress, writeAddress } from './address.ts';
-import { clientOf, connectToApp, runningAddress } from './client.ts';
+import { readAddress } from './address.ts';
+import { runningAddress } from './browser-address.ts';
+import { clientOf, connectToApp } from './client.ts';
+import { newAddress, writeAddress } from './own-address.ts';
 import { ControlServer } from './server.ts';
 
 async function folder(name = 'data'): Promise<string> {
@@ -40,7 +42,7 @@ describe('the control server', () => {
     const file = await stat(join(dataDir, 'control.json'));
     expect(file.mode & 0o077).toBe(0);
     await control.close();
-    expect(await readAddress(dataDir)).toBeNull();
+    expect(readAddress(dataDir)).toBeNull();
   });
 
   it('reports the browser address of the app, if it has one', async () => {
@@ -73,7 +75,7 @@ describe('the control server', () => {
   it('rejects a client with a wrong token', async () => {
     const dataDir = await folder();
     const { control } = await openApp(dataDir);
-    const address = await readAddress(dataDir);
+    const address = readAddress(dataDir);
     if (address === null) throw new Error('no address');
     await writeAddress(dataDir, { ...address, token: `${address.token.slice(1)}x` });
     expect(await connectToApp(dataDir)).toBeNull();
@@ -103,14 +105,14 @@ describe('the control server', () => {
     expect(await connectToApp(dataDir)).not.toBeNull();
     await control.close();
     await writeFile(join(dataDir, 'control.json'), '{"version":1,');
-    expect(await readAddress(dataDir)).toBeNull();
-    expect(await readAddress(join(dataDir, 'raftdeck.json'))).toBeNull();
+    expect(readAddress(dataDir)).toBeNull();
+    expect(readAddress(join(dataDir, 'raftdeck.json'))).toBeNull();
   });
 
   it('uses a shorter socket path if the path of the data folder is too long', async () => {
     const dataDir = await folder('d'.repeat(120));
     const { control } = await openApp(dataDir);
-    const path = (await readAddress(dataDir))?.path ?? '';
+    const path = readAddress(dataDir)?.path ?? '';
     expect(path.length).toBeLessThan(104);
     expect(path).not.toContain(dataDir);
     expect(await connectToApp(dataDir)).not.toBeNull();

@@ -11,13 +11,9 @@ import type { Logger } from '#base/logger.ts';
 import { MAX_FRAME_BYTES } from '#contract/wire.ts';
 import type { App } from '#services/app/app.ts';
 import { serveClient } from '../browser/client.ts';
-import {
-  type AppAddress,
-  type ControlAddress,
-  newAddress,
-  removeAddress,
-  writeAddress,
-} from './address.ts';
+import type { ControlAddress } from './address.ts';
+import type { AppAddress } from './browser-address.ts';
+import { newAddress, removeAddress, writeAddress } from './own-address.ts';
 
 const MAX_CLIENTS = 256;
 

@@ -3,7 +3,8 @@ import { silentLogger } from '#base/logger.ts';
 import { toCloneable } from '#common/cloneable.ts';
 import type { ServerFrame } from '#contract/wire.ts';
 import type { App } from '#services/app/app.ts';
-import { type Handlers, Session } from '#services/session/dispatcher.ts';
+import { Session } from '#services/session/dispatcher.ts';
+import { featuresOf } from '#services/testing/features.ts';
 import { APP_URL, CHANNELS } from '../security/window-policy.ts';
 import { Bridge } from './bridge.ts';
 import { windowEnvironment } from './launch.ts';
@@ -13,13 +14,10 @@ const call = { t: 'call', id: 1, name: 'storeComparison.topics', input: {} };
 
 function setUp() {
   const sessions: Session[] = [];
-  const handlers = {
-    calls: { 'storeComparison.topics': () => [] },
-    streams: {},
-  } as unknown as Handlers;
+  const features = featuresOf({ 'storeComparison.topics': () => [] });
   const app: Pick<App, 'openSession'> = {
     openSession(send: (frame: ServerFrame) => void) {
-      const session = new Session(handlers, send, silentLogger);
+      const session = new Session(features, send, silentLogger);
       sessions.push(session);
       return session;
     },

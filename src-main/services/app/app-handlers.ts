@@ -1,4 +1,5 @@
 import type { AppInfo } from '#contract/app/app.ts';
+import { APP_CALLS, APP_STREAMS } from '#contract/app/app.ts';
 import { SHARED_WORKSPACE } from '#contract/app/shared.ts';
 import type { ClustersService } from '../clusters/clusters.ts';
 import type { FeatureHandlers } from '../session/feature-handlers.ts';
@@ -27,6 +28,7 @@ export function appHandlers(
   const { workspace } = clusters.preferences;
   const notices = new NoticeClaims();
   return {
+    declared: { ...APP_CALLS, ...APP_STREAMS },
     calls: {
       'app.info': () => info,
       'app.about': () => about(info.version),

@@ -20,19 +20,13 @@ import { passphraseFromFile } from '../clusters/secrets/passphrase-file.ts';
 import type { SecretsOptions } from '../clusters/secrets/profile-secrets.ts';
 import { Workspace } from '../clusters/workspace.ts';
 import { sweepLeftovers } from '../keys/bulk/leftovers.ts';
-import { loadScenarios } from '../raft/scenarios/load.ts';
-import { ScenarioService } from '../raft/scenarios/service.ts';
-import { SampleApplications } from '../sample/applications.ts';
 import { trackUse } from '../session/cluster-use.ts';
-import { type Handlers, Session } from '../session/dispatcher.ts';
+import { type Features, Session } from '../session/dispatcher.ts';
 import { ClusterMarks, protectClusters } from '../session/protection.ts';
-import { Experiments } from '../store-comparison/experiments/service.ts';
-import { OwnNotes } from '../store-comparison/own-notes.ts';
-import { loadTopics } from '../store-comparison/topics.ts';
 import { AppLog } from './app-log.ts';
 import { Commands } from './commands.ts';
 import { asDatabaseError } from './database-errors.ts';
-import { createHandlers } from './handlers.ts';
+import { createHandlers, type StartedServices } from './handlers.ts';
 import { releasesOf } from './new-version.ts';
 import { ownProgram } from './own-program.ts';
 import { packageRoot } from './package-root.ts';
@@ -140,15 +134,8 @@ export async function createApp(options: AppOptions): Promise<App> {
       releases: releasesOf(homepage),
     };
     const commands = new Commands();
-    const topics = () => loadTopics(join(root, 'resources', 'store-comparison'), logger);
-    const scenarios = new ScenarioService(
-      () => loadScenarios(join(root, 'resources', 'scenarios'), logger),
-      times,
-    );
-    const ownNotes = await OwnNotes.open(dataDir, logger);
-    const experiments = new Experiments(clusters, clock, logger);
-    const samples = new SampleApplications(clusters, clock);
-    const open = createHandlers({
+    const started: StartedServices = {};
+    const services = {
       info,
       settings,
       clusters,
@@ -156,19 +143,23 @@ export async function createApp(options: AppOptions): Promise<App> {
       log: logger,
       showFolder: () => showFolder?.(dataDir),
       showWindow: () => showWindow?.(),
-      topics,
-      ownNotes,
-      experiments,
-      samples,
-      scenarios,
-    });
-    const handlers: Handlers = {
-      ...protectClusters(
-        trackUse(open, (id) => clusters.find(id)?.monitor.use()),
+      times,
+      started,
+    };
+    const find = createHandlers(services, (feature) =>
+      protectClusters(
+        trackUse(feature, (id) => clusters.find(id)?.monitor.use()),
         (id) => clusters.find(id)?.description ?? null,
         (id) => protectedWithSameId(id, clusters.all(), options.protectedElsewhere),
         (id) => clusters.identify(id),
       ),
+    );
+    const features: Features = {
+      async find(name) {
+        // The polls begin with the first client, and a long-running app records them from the start.
+        if (!times.isOnDemand) await clusters.equipAll();
+        return find(name);
+      },
       explain: (error, input) => {
         const { clusterId = '' } = (input ?? {}) as { clusterId?: string };
         const cluster = clusters.find(clusterId)?.description;
@@ -178,7 +169,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     const sessions = new Set<Session>();
     return {
       openSession(send) {
-        const session = new Session(handlers, send, logger, () => sessions.delete(session));
+        const session = new Session(features, send, logger, () => sessions.delete(session));
         sessions.add(session);
         return session;
       },
@@ -187,15 +178,16 @@ export async function createApp(options: AppOptions): Promise<App> {
       command: (command) => commands.send(command),
       startDefault: () => clusters.startup.startDefault(settings.get().startClusters),
       async close(nodes = settings.get().quitClusters, onStopped = () => {}) {
+        const { scenarios, samples, experiments } = started;
         // This comes first, because closing a session would start its scenario's cleanup and delay the exit.
-        scenarios.abandon();
+        scenarios?.abandon();
         for (const session of [...sessions]) session.dispose();
-        samples.dispose();
+        samples?.dispose();
         let withdrawal: Withdrawal;
         try {
-          await experiments.close();
+          await experiments?.close();
           withdrawal = await clusters.close(nodes);
-          await scenarios.ended();
+          await scenarios?.ended();
         } finally {
           await registry.close();
         }

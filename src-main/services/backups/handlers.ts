@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { BACKUP_CALLS } from '#contract/backups/backups.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { checkSnapshotFile } from '../snapshots/check.ts';
 import { backupRecordFile, readBackupRecord } from './backup-record.ts';
@@ -14,6 +15,7 @@ export function backupHandlers(
   root: string,
 ): FeatureHandlers<`backups.${string}`> {
   return {
+    declared: BACKUP_CALLS,
     calls: {
       'backups.inspect': async ({ path }, { signal }) => ({
         ...(await checkSnapshotFile(path, signal)),

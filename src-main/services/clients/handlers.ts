@@ -1,3 +1,4 @@
+import { CLIENT_CALLS, CLIENT_STREAMS } from '#contract/clients/clients.ts';
 import type { RequestBatch } from '#contract/clients/rows.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import type { ItemSize } from '../session/stream.ts';
@@ -13,6 +14,7 @@ export function clientHandlers(
   clients: ClusterLookup<ClientInspector | ArtifactRecording>,
 ): FeatureHandlers<`clients.${string}`> {
   return {
+    declared: { ...CLIENT_CALLS, ...CLIENT_STREAMS },
     calls: {
       'clients.messages': async (input) => clients(input).log.at(input.seq)?.messages() ?? null,
       'clients.detail': (input) => clients(input).detail(input.client),

@@ -5,7 +5,6 @@ import { isSecure } from '#supervisor/certificates.ts';
 import type { ClusterDefinition } from '#supervisor/definition.ts';
 import type { CreateCluster } from '#supervisor/registry.ts';
 import { failure } from '../shared/errors.ts';
-import { openSnapshot } from '../storage/snapshot-download.ts';
 import type { Cluster } from './cluster.ts';
 
 /** Returns the same settings under another name, without the ports. Throws Unsupported for a cluster on a database. */
@@ -60,7 +59,13 @@ export async function saveSnapshot(cluster: Cluster, file: string): Promise<void
 }
 
 /** Downloads a snapshot from the named member, or else from any that responds. No leader is needed. */
-export function downloadSnapshot(cluster: Cluster, file: string, member?: string): Promise<void> {
+export async function downloadSnapshot(
+  cluster: Cluster,
+  file: string,
+  member?: string,
+): Promise<void> {
+  const { openSnapshot } = await import('../storage/snapshot-download.ts');
+  const equipped = await cluster.equipped();
   return new Promise((resolve, reject) => {
     const out = createWriteStream(file, { flags: 'wx', mode: 0o600 });
     let isVerified = false;
@@ -69,7 +74,7 @@ export function downloadSnapshot(cluster: Cluster, file: string, member?: string
       out.destroy();
       reject(error);
     };
-    const source = openSnapshot(cluster, member, {
+    const source = openSnapshot(equipped, member, {
       push(item) {
         if (item.kind === 'done') isVerified = item.isVerified;
         if (item.kind !== 'chunk' || out.write(item.bytes)) return;

@@ -78,7 +78,7 @@ export class ClusterSecurity {
   }
 
   async #change(cluster: Cluster, supervisor: ClusterSupervisor, isOn: boolean): Promise<void> {
-    const { id, members } = cluster;
+    const { id, members } = await cluster.equipped();
     // The logged-in user may lack the permissions, whereas the app's certificate identifies it as root.
     if (!isOn && isSecure(supervisor.definition)) await this.#options.logins.forget(id);
     await this.#untilReady(cluster);

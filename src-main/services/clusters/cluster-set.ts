@@ -7,6 +7,7 @@ import { failure } from '../shared/errors.ts';
 import { CheckQueue } from './check-queue.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusterAppearances } from './cluster-appearances.ts';
+import type { createTools } from './cluster-tools.ts';
 import { StoreConnection } from './store-connection.ts';
 
 export type Connection = Cluster | StoreConnection;
@@ -21,6 +22,8 @@ export class ClusterSet {
   readonly #appearances: ClusterAppearances;
   readonly #clock: Clock;
   readonly #checks: CheckQueue;
+  /** Set once every cluster gets its tools. */
+  #createTools: typeof createTools | undefined;
   #recheckedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(appearances: ClusterAppearances, clock: Clock) {
@@ -65,8 +68,16 @@ export class ClusterSet {
 
   add<C extends Connection>(cluster: C): C {
     this.#clusters.set(cluster.id, cluster);
+    this.#equip(cluster);
     this.notify();
     return cluster;
+  }
+
+  /** Creates the tools of all present and future clusters, because some record what the polls observe. */
+  async equipAll(): Promise<void> {
+    if (this.#createTools !== undefined) return;
+    this.#createTools = (await import('./cluster-tools.ts')).createTools;
+    for (const connection of this.connections()) this.#equip(connection);
   }
 
   delete(id: string): void {
@@ -122,6 +133,11 @@ export class ClusterSet {
         for (const subscription of subscriptions.values()) subscription.dispose();
       },
     };
+  }
+
+  #equip(connection: Connection): void {
+    if (this.#createTools === undefined || connection instanceof StoreConnection) return;
+    connection.equipWith(this.#createTools);
   }
 
   #queueChecks(connections: readonly Connection[]): void {

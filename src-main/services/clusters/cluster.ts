@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Clock } from '#base/clock.ts';
 import { type Disposable, DisposableStore } from '#base/disposable.ts';
-import { followLeasePause, leasePauseFile } from '#base/lease-pause.ts';
+import { quotaUse } from '#common/storage/quota-warning.ts';
 import type { ConnectionType } from '#contract/clusters/capabilities.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClientSettings, ClusterKind, ClusterTraits } from '#contract/clusters/summary.ts';
@@ -18,29 +18,23 @@ import { isSecure } from '#supervisor/certificates.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { clientUrl } from '#supervisor/layout.ts';
 import type { ArtifactRecording } from '../clients/artifact-recording.ts';
-import { ClientInspector } from '../clients/inspector.ts';
 import { OwnNodes } from '../clients/own-nodes.ts';
-import { DatabaseInspector } from '../database/database.ts';
 import { ListCache } from '../history/net/list-cache.ts';
 import { PreviewedKeys } from '../history/previewed-keys.ts';
 import { RecentGrowth } from '../history/recent-growth.ts';
 import { RevisionTimes } from '../history/revision-times.ts';
-import { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { PageEnds } from '../keys/page-ends.ts';
 import { hasV2Keys } from '../keys/v2-keys.ts';
 import { StoreFinder } from '../kubernetes/store-finder.ts';
-import { LeaseInspector } from '../leases/leases.ts';
-import { MemberAdmin } from '../members/member-admin.ts';
 import { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { throttleWhenIdle } from '../overview/idle-throttle.ts';
 import { LocalMembers, RemoteMembers } from '../overview/member-list.ts';
-import { RaftInspector } from '../raft/raft.ts';
 import { unsupported } from '../session/protection.ts';
 import { localAccess } from '../shared/local-access.ts';
-import { StorageInspector } from '../storage/storage.ts';
 import { ClusterAccess } from '../users/access.ts';
 import { schemaFile } from '../values/schema-store.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
+import type { ClusterTools, createTools } from './cluster-tools.ts';
 
 export interface Times {
   clock: Clock;
@@ -67,6 +61,8 @@ export interface ConnectionSettings extends Omit<ClientSettings, 'endpoints'> {
   access: Access;
 }
 
+export type EquippedCluster = Cluster & ClusterTools;
+
 /** One local, remote or test cluster or opened snapshot, with its connection and the services that work on it. */
 export class Cluster implements Disposable {
   readonly id: string;
@@ -79,17 +75,10 @@ export class Cluster implements Disposable {
   /** The current user and their permissions. */
   readonly access: ClusterAccess;
   readonly monitor: ClusterMonitor;
-  readonly leases: LeaseInspector;
-  readonly storage: StorageInspector;
-  readonly raft: RaftInspector;
-  readonly clients: ClientInspector;
   /** Set for the snapshot of a failed test, where it takes the place of `clients`. */
   artifactRecording: ArtifactRecording | undefined;
-  readonly database: DatabaseInspector;
   /** The clocks, for other services that work on this cluster. */
   readonly times: Times;
-  readonly members: MemberAdmin;
-  readonly bulk: BulkOperations;
   readonly revisionTimes: RevisionTimes;
   readonly previewed: PreviewedKeys;
   readonly growth: RecentGrowth;
@@ -97,6 +86,8 @@ export class Cluster implements Disposable {
   readonly values: ValueDecoder;
   readonly pageEnds = new PageEnds();
   readonly kubernetes: StoreFinder;
+  #tools: ClusterTools | undefined;
+  readonly #operationsDir: string;
   readonly #ownNodes: OwnNodes | undefined;
   readonly #traits: () => ClusterTraits;
   readonly #access: Access;
@@ -124,6 +115,7 @@ export class Cluster implements Disposable {
     const { id, traits, endpoints, supervisor, access, saved, test } = identity;
     this.id = id;
     this.times = times;
+    this.#operationsDir = operationsDir;
     // `operationsDir` is two levels below the data folder.
     this.values = new ValueDecoder(schemaFile(join(operationsDir, '..', '..'), id));
     const isSnapshot = traits().snapshot !== undefined;
@@ -175,29 +167,6 @@ export class Cluster implements Disposable {
       }),
     );
     this.kubernetes = this.#disposables.add(new StoreFinder(this, times.clock, times.isOnDemand));
-    const pauseFile = this.folder === null ? undefined : leasePauseFile(this.folder);
-    const lastPausedMs = followLeasePause(pauseFile, times.clock);
-    this.leases = this.#disposables.add(
-      new LeaseInspector(
-        this.etcd,
-        times.clock,
-        () => this.monitor.applied(),
-        lastPausedMs,
-        times.wallClockMs,
-        this.access,
-      ),
-    );
-    this.storage = this.#disposables.add(
-      new StorageInspector({
-        timeline: () => this.revisionTimes.timeline(true),
-        etcd: this.etcd,
-        monitor: this.monitor,
-        clock: times.clock,
-        wallClockMs: times.wallClockMs,
-        access: this.access,
-        supervisor,
-      }),
-    );
     const { monitor } = this;
     this.revisionTimes = this.#disposables.add(
       new RevisionTimes(
@@ -213,28 +182,10 @@ export class Cluster implements Disposable {
     this.previewed = this.#disposables.add(new PreviewedKeys());
     this.growth = new RecentGrowth(times.wallClockMs);
     this.#disposables.add(monitor.observeRevisions((overview) => this.growth.observe(overview)));
-    this.raft = this.#disposables.add(
-      new RaftInspector({ endpoints, access, monitor, supervisor, ...times }),
-    );
-    this.clients = this.#disposables.add(
-      new ClientInspector({ etcd: this.etcd, monitor, isLocal: supervisor !== null, ...times }),
-    );
+    this.#disposables.add(monitor.observe((overview) => this.#equipIfFull(overview)));
     if (this.kind === 'remote' && !times.isOnDemand) {
       this.#ownNodes = this.#disposables.add(new OwnNodes(this.etcd, monitor));
     }
-    this.database = this.#disposables.add(new DatabaseInspector({ monitor, ...times }));
-    this.members = this.#disposables.add(
-      new MemberAdmin({
-        etcd: this.etcd,
-        monitor,
-        supervisor,
-        clock: times.clock,
-        hasUser: () => (this.user ?? this.certificateUser) !== null,
-      }),
-    );
-    this.bulk = this.#disposables.add(
-      new BulkOperations(this.etcd, operationsDir, { clock: times.clock, access: this.access }),
-    );
     if (supervisor !== null) {
       const onChange = (): void => {
         access.dials.reset();
@@ -282,6 +233,28 @@ export class Cluster implements Disposable {
     return new Cluster(identity, operationsDir, times);
   }
 
+  /** Returns this cluster with its tools, which are loaded and created on first use. */
+  async equipped(): Promise<EquippedCluster> {
+    return this.equipWith((await import('./cluster-tools.ts')).createTools);
+  }
+
+  /** Like `equipped`, for a caller that has already imported the tools. */
+  equipWith(create: typeof createTools): EquippedCluster {
+    this.#tools ??= create(this, {
+      access: this.#access,
+      identity: this.#identity,
+      endpoints: this.supervisor?.definition.nodes.map(clientUrl) ?? this.#endpoints,
+      operationsDir: this.#operationsDir,
+      disposables: this.#disposables,
+    });
+    return Object.assign(this, this.#tools);
+  }
+
+  /** Resolves when no change of the members is running. */
+  async membersIdle(): Promise<void> {
+    await this.#tools?.members.idle;
+  }
+
   /** Remote clusters only: replaces the endpoints, the credentials and the expected cluster ID, and reconnects. */
   replaceConnection(
     endpoints: readonly string[],
@@ -289,10 +262,10 @@ export class Cluster implements Disposable {
     clusterId?: bigint,
   ): void {
     if (clusterId !== this.#identity.clusterId) {
-      this.storage.forgetHistory();
+      this.#tools?.storage.forgetHistory();
       this.revisionTimes.expire();
       this.lists.dispose();
-      this.leases.forgetObservations();
+      this.#tools?.leases.forgetObservations();
     }
     this.#identity.reset(clusterId);
     this.#probe = null;
@@ -378,26 +351,6 @@ export class Cluster implements Disposable {
     this.#reconnect();
   }
 
-  /** Runs `work` with another login than the app's, if one is given. Throws Unsupported then, unless the cluster is local. */
-  async withRaftAs<T>(
-    user: AccessSettings['user'],
-    work: (raft: RaftInspector) => Promise<T>,
-  ): Promise<T> {
-    if (user === undefined) return work(this.raft);
-    const { monitor, times } = this;
-    const supervisor = this.requireSupervisor();
-    const access = new Access({ ...localAccess(supervisor), user }, times.clock);
-    const endpoints = supervisor.definition.nodes.map(clientUrl);
-    const raft = new RaftInspector({ endpoints, access, monitor, supervisor, ...times });
-    access.identity = this.#identity;
-    try {
-      return await work(raft);
-    } finally {
-      raft.dispose();
-      access.dispose();
-    }
-  }
-
   /** Reconnects after the nodes of a local cluster have moved to other ports. */
   followNodes(): void {
     this.etcd.setEndpoints(this.supervisor?.definition.nodes.map(clientUrl) ?? []);
@@ -416,9 +369,18 @@ export class Cluster implements Disposable {
     this.#access.dials.reset();
     this.etcd.reconnect(endpoints);
     this.access.reset();
-    this.raft.reconnect(endpoints);
+    this.#tools?.raft.reconnect(endpoints);
     this.kubernetes.expire();
     this.monitor.reconnect();
+  }
+
+  /** The storage's tool adds the quota warning and its evidence to the overview, which a command's status needs too. */
+  #equipIfFull({ nodes }: ClusterOverview): void {
+    if (this.#tools !== undefined || (quotaUse(nodes)?.level ?? 'normal') === 'normal') return;
+    this.equipped().then(
+      () => this.monitor.poke(),
+      () => {},
+    );
   }
 
   #forgetFormerCluster(): void {
@@ -426,11 +388,11 @@ export class Cluster implements Disposable {
     tokens?.drop(tokens.known());
     this.access.reset();
     this.kubernetes.expire();
-    this.storage.forgetHistory();
+    this.#tools?.storage.forgetHistory();
     this.revisionTimes.expire();
     this.lists.dispose();
-    this.clients.log.authors.clear();
-    this.leases.forgetObservations();
+    this.#tools?.clients.log.authors.clear();
+    this.#tools?.leases.forgetObservations();
     this.monitor.reconnect();
   }
 

@@ -143,6 +143,11 @@ export class ClustersService {
     return this.#clusters.all();
   }
 
+  /** See ClusterSet.equipAll. */
+  equipAll(): Promise<void> {
+    return this.#clusters.equipAll();
+  }
+
   /** Reconnects to every cluster after the machine has slept. */
   wake(): void {
     for (const connection of this.#clusters.connections()) connection.wake();
@@ -220,7 +225,7 @@ export class ClustersService {
     }
     this.ssh.dispose();
     await this.snapshots.closeAll();
-    await Promise.allSettled([aborted, closed, ...this.all().map(({ members }) => members.idle)]);
+    await Promise.allSettled([aborted, closed, ...this.all().map((one) => one.membersIdle())]);
     try {
       return await this.local.close(nodes);
     } finally {

@@ -1,4 +1,13 @@
+import { CLUSTER_APPEARANCE_CALLS } from '#contract/clusters/appearance.ts';
 import { can } from '#contract/clusters/capabilities.ts';
+import { CLIENT_ACCESS_STREAMS } from '#contract/clusters/client-access.ts';
+import { CLUSTER_CALLS, CLUSTER_STREAMS, NODE_CALLS } from '#contract/clusters/clusters.ts';
+import { KUBERNETES_CALLS, KUBERNETES_STREAMS } from '#contract/clusters/kubernetes.ts';
+import { LOCAL_CLUSTER_CALLS } from '#contract/clusters/local.ts';
+import { PROFILE_CALLS } from '#contract/clusters/profiles.ts';
+import { SECRET_CALLS, SECRET_STREAMS } from '#contract/clusters/secrets.ts';
+import { SSH_CALLS, SSH_STREAMS } from '#contract/clusters/ssh.ts';
+import { OVERVIEW_STREAMS } from '#contract/overview/overview.ts';
 import { discover } from '#remote/discovery.ts';
 import { pluginOutput } from '#remote/kubernetes/plugin-output.ts';
 import { sshHosts } from '#remote/ssh/ssh-hosts.ts';
@@ -11,15 +20,28 @@ import { identifyAddresses, listProtected } from './protected-clusters.ts';
 
 type Prefix =
   'cluster' | 'clusters' | 'engines' | 'kubernetes' | 'nodes' | 'profiles' | 'secrets' | 'ssh';
-/** The calls on users that also read or change the app's own login. */
-type LoginCall = 'logIn' | 'certificate' | 'switchToRoot' | 'setPassword' | 'enable' | 'disable';
-type Names = `${Prefix}.${string}` | `users.${LoginCall}`;
 
-export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Names> {
+export function clusterHandlers(clusters: ClustersService): FeatureHandlers<`${Prefix}.${string}`> {
   const nodes: ClusterLookup<ClusterSupervisor> = ({ clusterId }) =>
     clusters.get(clusterId).requireSupervisor();
   const { local, remote, preferences, startup } = clusters;
   return {
+    declared: {
+      ...CLUSTER_CALLS,
+      ...CLUSTER_STREAMS,
+      ...CLUSTER_APPEARANCE_CALLS,
+      ...LOCAL_CLUSTER_CALLS,
+      ...PROFILE_CALLS,
+      ...SECRET_CALLS,
+      ...SECRET_STREAMS,
+      ...SSH_CALLS,
+      ...SSH_STREAMS,
+      ...KUBERNETES_CALLS,
+      ...KUBERNETES_STREAMS,
+      ...NODE_CALLS,
+      ...CLIENT_ACCESS_STREAMS,
+      ...OVERVIEW_STREAMS,
+    },
     calls: {
       'clusters.list': async ({ snapshots }) => {
         await clusters.tests.refresh();
@@ -90,7 +112,7 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
         const supervisor = nodes(input);
         // On Windows, etcd can only be killed. If the hand-over fails, the others hold an election.
         if (process.platform === 'win32' && supervisor.definition.engine.kind === 'binary') {
-          const { members } = clusters.get(input.clusterId);
+          const { members } = await clusters.get(input.clusterId).equipped();
           await members.handOver(input.node).catch(() => {});
         }
         return done(supervisor.stopNode(input.node));
@@ -105,14 +127,6 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<Name
         nodes(input).resumeNode(input.node);
         return {};
       },
-      'users.logIn': ({ clusterId, ...user }) => done(clusters.logins.logIn(clusterId, user)),
-      'users.certificate': ({ clusterId, name }) => clusters.logins.certificate(clusterId, name),
-      'users.switchToRoot': ({ clusterId }) => done(clusters.logins.switchToRoot(clusterId)),
-      'users.setPassword': ({ clusterId, ...user }) =>
-        done(clusters.logins.setPassword(clusterId, user)),
-      'users.enable': ({ clusterId, password, expectOff }) =>
-        done(clusters.logins.enableAuth(clusterId, password, expectOff)),
-      'users.disable': ({ clusterId }) => done(clusters.logins.disableAuth(clusterId)),
     },
     streams: {
       'clusters.follow': {

@@ -89,6 +89,7 @@ function simulate(servers: ReadonlyMap<string, Server>, clock: FakeClock): void 
 async function followList(count: number) {
   const [clock, dir] = [new FakeClock(), tempDir()];
   const set = new ClusterSet(await ClusterAppearances.open(dir, silentLogger), clock);
+  await set.equipAll();
   const byUrl = new Map<string, Server>();
   simulate(byUrl, clock);
   const times = { clock, wallClockMs: () => clock.nowMs() };

@@ -183,7 +183,8 @@ export class LocalClusters {
     const moving = await nodesToMove(cluster.requireSupervisor());
     const hasMoved = otherPorts && moving.length === 0 && (await moveOffTakenPorts(cluster));
     const started = await startOnOtherPeerPorts(cluster, moving, () => this.#startNodes(id));
-    await cluster.members.resumeForced();
+    const { members } = await cluster.equipped();
+    await members.resumeForced();
     if (hasMoved) await dropOldPorts(cluster);
     const fullAlarm = await disarmAfterRaise(cluster);
     if (this.#supervisor(id).definition.securing !== undefined)

@@ -15,7 +15,7 @@ import { clustersMessage } from '#messages/clusters.ts';
 import { snapshotsMessage } from '#messages/snapshots.ts';
 import { Access } from '#remote/access.ts';
 import { isBackupOf } from '../backups/backup-record.ts';
-import { ArtifactRecording } from '../clients/artifact-recording.ts';
+import type { ArtifactRecording } from '../clients/artifact-recording.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import { openFile } from '../snapshots/files.ts';
 import { type Loaded, loadSnapshot } from '../snapshots/load.ts';
@@ -270,6 +270,7 @@ async function readRequestsArtifact(
 ): Promise<ArtifactRecording | undefined> {
   const path = findRequestsArtifact(snapshot);
   if (path === undefined) return undefined;
+  const { ArtifactRecording } = await import('../clients/artifact-recording.ts');
   return ArtifactRecording.read(path, signal).catch((error: unknown) => {
     signal.throwIfAborted();
     throw failure('NotFound', clustersMessage('cannotRead', { path, cause: errorMessage(error) }));

@@ -1,4 +1,5 @@
 import type { AppCommand } from '#contract/app/app.ts';
+import { SNAPSHOT_CALLS, SNAPSHOT_STREAMS } from '#contract/snapshots/snapshots.ts';
 import { done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import type { OpenedSnapshots } from './opened-snapshots.ts';
 
@@ -15,6 +16,7 @@ export function snapshotHandlers(
     return cluster;
   };
   return {
+    declared: { ...SNAPSHOT_CALLS, ...SNAPSHOT_STREAMS },
     calls: {
       'snapshots.open': (input, { signal }) => open(input, signal),
       'snapshots.reopen': (_, { signal }) => snapshots.reopen(signal),

@@ -136,7 +136,8 @@ async function moveNodes(
     await untilServing(cluster, quorum);
     // The old URLs stay registered, so that the node is still found if this is interrupted.
     const urls = (node: NodeDefinition) => [...new Set([node, after(node)].map(peerUrl))];
-    await cluster.members.readdress(urls, quorum);
+    const { members } = await cluster.equipped();
+    await members.readdress(urls, quorum);
   }
   // A node that is waiting to restart would otherwise keep its old ports.
   if (moved.length === nodes.length) await supervisor.stop(STOP_WITHIN_MS);
@@ -147,7 +148,7 @@ async function moveNodes(
 
 /** Waits until the cluster serves, then removes the old peer URLs. */
 export async function dropOldPorts(cluster: Cluster): Promise<void> {
-  const { supervisor, members } = cluster;
+  const { supervisor, members } = await cluster.equipped();
   await untilServing(cluster, supervisor?.definition.nodes ?? []);
   await members.readdress((node) => [peerUrl(node)]);
 }

@@ -1,4 +1,5 @@
 import type { CompareRows, CompareSide } from '#contract/compare/compare.ts';
+import { COMPARE_CALLS, COMPARE_STREAMS } from '#contract/compare/compare.ts';
 import { isUnreliable, type SnapshotInfo } from '#contract/snapshots/info.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { compareMessage } from '#messages/compare.ts';
@@ -47,6 +48,7 @@ export function compareHandlers(
     return { ...side, isSnapshot, etcd: readerOf(of, true), values: of.values, name: of.name };
   };
   return {
+    declared: { ...COMPARE_CALLS, ...COMPARE_STREAMS },
     calls: {
       'compare.locate': (input, { signal }) =>
         locate(readerOf(connection(input)), input.prefix, signal),

@@ -1,3 +1,4 @@
+import { DATABASE_CALLS, DATABASE_STREAMS } from '#contract/database/database.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import type { DatabaseInspector } from './database.ts';
 
@@ -5,6 +6,7 @@ export function databaseHandlers(
   cluster: ClusterLookup<{ database: DatabaseInspector }>,
 ): FeatureHandlers<`database.${string}`> {
   return {
+    declared: { ...DATABASE_CALLS, ...DATABASE_STREAMS },
     calls: {
       'database.samples': ({ clusterId, afterMs }) =>
         cluster({ clusterId }).database.samplesAfter(afterMs),

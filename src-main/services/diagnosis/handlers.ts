@@ -1,19 +1,28 @@
+import { DIAGNOSIS_CALLS } from '#contract/diagnosis/diagnosis.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { comparisonOf } from './compare-data.ts';
 import { seriesOf } from './series.ts';
-import { reportUpgrade, type UpgradedCluster } from './upgrade-check.ts';
+import type { UpgradedCluster } from './upgrade-check.ts';
+
+type DiagnosedCluster = Omit<UpgradedCluster, 'storage'> & { equipped(): Promise<UpgradedCluster> };
 
 export function diagnosisHandlers(
-  cluster: ClusterLookup<UpgradedCluster>,
+  cluster: ClusterLookup<DiagnosedCluster>,
 ): FeatureHandlers<`diagnosis.${string}`> {
   return {
+    declared: DIAGNOSIS_CALLS,
     calls: {
-      'diagnosis.run': ({ clusterId, hash, ...plan }, { signal }) => {
+      'diagnosis.run': async ({ clusterId, hash, ...plan }, { signal }) => {
         const diagnosed = cluster({ clusterId });
+        // The storage's tool forecasts when the database will be full.
+        if (plan.depth === 'full') await diagnosed.equipped();
         const compare = comparisonOf(diagnosed, hash === true, signal);
         return diagnosed.monitor.examine({ ...plan, signal, ...(hash !== false && { compare }) });
       },
-      'diagnosis.upgrade': (input, { signal }) => reportUpgrade(cluster(input), input, signal),
+      'diagnosis.upgrade': async (input, { signal }) => {
+        const { reportUpgrade } = await import('./upgrade-check.ts');
+        return reportUpgrade(await cluster(input).equipped(), input, signal);
+      },
       'diagnosis.chooseDeployment': (input) => {
         cluster(input).monitor.chooseDeployment(input.deployment);
         return {};

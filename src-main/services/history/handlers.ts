@@ -1,4 +1,5 @@
 import type { HistoryPage } from '#contract/history/history.ts';
+import { HISTORY_CALLS, HISTORY_STREAMS } from '#contract/history/history.ts';
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import { replayPolicy } from '../keys/revisions/replay-policy.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
@@ -32,6 +33,7 @@ export function historyHandlers(
   const knownTimes: ClusterLookup<Promise<RevisionTimes>> = (input) =>
     cluster(input).revisionTimes.ready(cluster(input).monitor);
   return {
+    declared: { ...HISTORY_CALLS, ...HISTORY_STREAMS },
     calls: {
       'history.page': (input, { signal }) =>
         withTimes(readPage(cluster(input), input, signal, replayPolicy(input)), knownTimes(input)),

@@ -1,5 +1,4 @@
 import type { Disposable } from '#base/disposable.ts';
-import { summaryOf } from '#common/values/summary.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { RevertedKey, RevertVerdict } from '#contract/history/history.ts';
 import { historyMessage } from '#messages/history.ts';
@@ -86,6 +85,7 @@ export class PreviewedKeys implements Disposable {
         read(preview.checkedAt),
         read(planned.revision - 1),
       ]);
+      const { summaryOf } = await import('#common/values/summary.ts');
       return { ...planned, ...offer, summary: await summaryOf(values, key, { before, after }) };
     });
   }

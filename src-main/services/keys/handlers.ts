@@ -1,12 +1,12 @@
 import type { Clock } from '#base/clock.ts';
-import type { DELETED_KEY_CALLS } from '#contract/keys/deleted.ts';
-import type { KEY_CALLS } from '#contract/keys/keys.ts';
-import type { KEY_LEVEL_CALLS } from '#contract/keys/level.ts';
-import type { KEY_LIVE_STREAMS } from '#contract/keys/live.ts';
-import type { KEY_PAST_CALLS } from '#contract/keys/past.ts';
-import type { KEY_SAVE_CALLS } from '#contract/keys/save.ts';
-import type { KEY_PREVIEW_CALLS, KEY_SEARCH_STREAMS } from '#contract/keys/search.ts';
-import type { KEY_TXN_CALLS } from '#contract/keys/txn.ts';
+import { DELETED_KEY_CALLS } from '#contract/keys/deleted.ts';
+import { KEY_CALLS } from '#contract/keys/keys.ts';
+import { KEY_LEVEL_CALLS } from '#contract/keys/level.ts';
+import { KEY_LIVE_STREAMS } from '#contract/keys/live.ts';
+import { KEY_PAST_CALLS } from '#contract/keys/past.ts';
+import { KEY_SAVE_CALLS } from '#contract/keys/save.ts';
+import { KEY_PREVIEW_CALLS, KEY_SEARCH_STREAMS } from '#contract/keys/search.ts';
+import { KEY_TXN_CALLS } from '#contract/keys/txn.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
@@ -30,26 +30,27 @@ import { type KeyReader, readerOf } from './stale-reads.ts';
 import type { StoreKeys } from './store-keys.ts';
 import { markPartial } from './unreadable-keys.ts';
 
-type Names = keyof (typeof KEY_CALLS &
-  typeof KEY_LEVEL_CALLS &
-  typeof KEY_LIVE_STREAMS &
-  typeof KEY_PAST_CALLS &
-  typeof KEY_PREVIEW_CALLS &
-  typeof KEY_SAVE_CALLS &
-  typeof KEY_SEARCH_STREAMS &
-  typeof DELETED_KEY_CALLS &
-  typeof KEY_TXN_CALLS);
+const DECLARED = {
+  ...KEY_CALLS,
+  ...KEY_LEVEL_CALLS,
+  ...KEY_LIVE_STREAMS,
+  ...KEY_PAST_CALLS,
+  ...KEY_PREVIEW_CALLS,
+  ...KEY_SAVE_CALLS,
+  ...KEY_SEARCH_STREAMS,
+  ...DELETED_KEY_CALLS,
+  ...KEY_TXN_CALLS,
+};
 
-interface KeysCluster extends EditCluster {
+interface KeysCluster extends Omit<EditCluster, 'bulk'> {
   monitor: ClusterMonitor;
   pageEnds: PageEnds;
   hasV2Keys(): Promise<boolean | null>;
   values: ValueDecoder;
   times: { clock: Clock };
-  storage: {
-    readonly compactRevision: number | null;
-    openCopy: OpenCopy;
-  };
+  equipped(): Promise<
+    EditCluster & { storage: { readonly compactRevision: number | null; openCopy: OpenCopy } }
+  >;
 }
 
 interface KeysStore extends Pick<KeysCluster, 'values' | 'times'> {
@@ -62,11 +63,13 @@ interface KeysStore extends Pick<KeysCluster, 'values' | 'times'> {
 export function keyHandlers(
   cluster: ClusterLookup<KeysCluster>,
   connection: ClusterLookup<KeysCluster | KeysStore>,
-): FeatureHandlers<Names> {
+): FeatureHandlers<keyof typeof DECLARED> {
   const etcd: ClusterLookup<EtcdConnection> = (input) => cluster(input).etcd;
   const reader: ClusterLookup<KeyReader> = (input) => readerOf(connection(input));
   const clock: ClusterLookup<Clock> = (input) => connection(input).times.clock;
+  const editable: ClusterLookup<EditCluster> = (input) => forEdits(cluster(input));
   return {
+    declared: DECLARED,
     calls: {
       'keys.list': async (input, context) => {
         const source = connection(input);
@@ -74,20 +77,22 @@ export function keyHandlers(
           input,
         ]);
       },
-      'keys.deleted': (input, { signal }) => {
-        const { etcd, storage } = cluster(input);
+      'keys.deleted': async (input, { signal }) => {
+        const { etcd, storage } = await cluster(input).equipped();
         const policy = replayPolicy(input, storage);
         return listDeletedKeys(etcd, input, { signal, policy }, clock(input));
       },
-      'keys.bounds': (input, context) =>
-        historyBounds(etcd(input), cluster(input).storage.compactRevision, context, input.prefix),
+      'keys.bounds': async (input, context) => {
+        const { etcd, storage } = await cluster(input).equipped();
+        return historyBounds(etcd, storage.compactRevision, context, input.prefix);
+      },
       'keys.previews': (input, context) => {
         const source = connection(input);
         // ZooKeeper and Consul would list the entire folder again to read a range.
         const areAdjacent = input.areAdjacent && !('storeKeys' in source);
         return previewKeys(reader(input), source.values, { ...input, areAdjacent }, context);
       },
-      'keys.txn': (input, context) => runTxn(cluster(input), input, context),
+      'keys.txn': (input, context) => runTxn(editable(input), input, context),
       'keys.level': async (input, context) => {
         const source = connection(input);
         const own = 'storeKeys' in source && (await source.storeKeys.level(input, context.signal));
@@ -108,10 +113,10 @@ export function keyHandlers(
         return source.storeKeys.get(input.key, context.signal);
       },
       // Writes get no abort signal, because the outcome of a cancelled write would be unknown.
-      'keys.put': (input) => editKey(cluster(input), input),
-      'keys.putAll': (input) => saveChanges(cluster(input), input),
-      'keys.changeAll': (input) => saveChanges(cluster(input), input),
-      'keys.delete': (input) => removeKeys(cluster(input), input),
+      'keys.put': (input) => editKey(editable(input), input),
+      'keys.putAll': (input) => saveChanges(editable(input), input),
+      'keys.changeAll': (input) => saveChanges(editable(input), input),
+      'keys.delete': (input) => removeKeys(editable(input), input),
       'keys.history': (input, context) => keyHistory(reader(input), input, context),
       'keys.deletions': (input, { signal }) =>
         keyDeletions(etcd(input), input, { signal, policy: replayPolicy(input) }, clock(input)),
@@ -138,4 +143,11 @@ export function keyHandlers(
       },
     },
   };
+}
+
+/** Loads the bulk operations only for an edit that is recorded, which a script's put is not. */
+function forEdits(cluster: KeysCluster): EditCluster {
+  const recordEdit: EditCluster['bulk']['recordEdit'] = async (...edits) =>
+    (await cluster.equipped()).bulk.recordEdit(...edits);
+  return { etcd: cluster.etcd, access: cluster.access, bulk: { recordEdit } };
 }

@@ -24,7 +24,7 @@ export interface AppliedEdit {
 export interface EditCluster {
   etcd: EtcdConnection;
   /** Lets a save name the keys that the user may not change. */
-  access?: ClusterAccess;
+  access?: ClusterAccess | undefined;
   /** `recordEdit` returns the id of the new operation. */
   bulk: { recordEdit(...edits: [AppliedEdit, ...AppliedEdit[]]): Promise<string> };
 }

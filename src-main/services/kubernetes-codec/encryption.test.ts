@@ -3,7 +3,8 @@
 import { createCipheriv } from 'node:crypto';
 import { inspect } from 'node:util';
 import { expect, it } from 'vitest';
-import { DecryptionKeys, describeEncryption } from './encryption.ts';
+import { DecryptionKeys } from './decryption-keys.ts';
+import { describeEncryption } from './encryption.ts';
 import { envelope, field } from './testing/protobuf.ts';
 
 const ETCD_KEY = Buffer.from('/registry/secrets/shop/db');

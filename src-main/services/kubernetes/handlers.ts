@@ -1,5 +1,9 @@
 import type { Clock } from '#base/clock.ts';
 import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
+import {
+  KUBERNETES_STORE_CALLS,
+  KUBERNETES_STORE_STREAMS,
+} from '#contract/kubernetes/kubernetes-store.ts';
 import type { ManifestItem } from '#contract/kubernetes/manifests.ts';
 import { isUnreliable } from '#contract/snapshots/info.ts';
 import type { StreamParsed } from '#contract/streams.ts';
@@ -15,7 +19,7 @@ interface StoreCluster extends StoreSource {
   readonly values: KeyHolder;
   readonly description: ConnectionType;
   readonly times: { clock: Clock };
-  readonly storage: { openCopy: OpenCopy };
+  equipped(): Promise<{ storage: { openCopy: OpenCopy } }>;
 }
 
 /** The scan and the export are loaded on first use, because most clusters are not Kubernetes stores. */
@@ -23,6 +27,7 @@ export function kubernetesStoreHandlers(
   cluster: ClusterLookup<StoreCluster>,
 ): FeatureHandlers<`kubernetesStore.${string}`> {
   return {
+    declared: { ...KUBERNETES_STORE_CALLS, ...KUBERNETES_STORE_STREAMS },
     calls: {
       'kubernetesStore.find': (input) => cluster(input).kubernetes.find(),
     },
@@ -33,11 +38,12 @@ export function kubernetesStoreHandlers(
           const source = cluster(input);
           return pausable(sink, async function* (signal) {
             const { takeInventory } = await import('./inventory.ts');
+            const { storage } = await source.equipped();
             const inventory = await takeInventory(source, input.store, {
               isPaced: can(source.description, 'live'),
               clock: source.times.clock,
               signal,
-              policy: replayPolicy(input, source.storage),
+              policy: replayPolicy(input, storage),
               onProgress: (progress) => sink.push({ kind: 'progress', progress }),
             });
             yield { kind: 'done', inventory } as const;
@@ -76,7 +82,7 @@ async function* exportManifests(
     import('./read-object.ts'),
   ]);
   const { etcd, access, kubernetes, times, values } = cluster;
-  const decrypter = encryptionConfig === undefined ? values : decrypterOf(encryptionConfig);
+  const decrypter = encryptionConfig === undefined ? values : await decrypterOf(encryptionConfig);
   const readObject = await objectReader(decrypter);
   const reader = new StoreReader({
     etcd,

@@ -37,8 +37,8 @@ export async function objectReader(values: Decrypter): Promise<ReadObject> {
 }
 
 /** Returns a decrypter for the text of an EncryptionConfiguration. Throws InvalidArgument. */
-export function decrypterOf(configuration: string): Decrypter {
+export async function decrypterOf(configuration: string): Promise<Decrypter> {
   const values = new ValueDecoder(null);
-  values.loadDecryptionKeys(configuration);
+  await values.loadDecryptionKeys(configuration);
   return values;
 }

@@ -1,4 +1,5 @@
 import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
+import { LEASE_CALLS, LEASE_STREAMS } from '#contract/leases/leases.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { sizeOfLeaseChange } from './lease-feed.ts';
 import { sizeOfLease } from './lease-list.ts';
@@ -18,6 +19,7 @@ export function leaseHandlers(
   cluster: ClusterLookup<LeaseCluster>,
 ): FeatureHandlers<`leases.${string}`> {
   return {
+    declared: { ...LEASE_CALLS, ...LEASE_STREAMS },
     calls: {
       'leases.grant': (input) => cluster(input).leases.grant(input),
       'leases.revoke': (input) => cluster(input).leases.revoke(input),

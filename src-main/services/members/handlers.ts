@@ -1,3 +1,4 @@
+import { MEMBER_CALLS } from '#contract/members/members.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import type { MemberAdmin } from './member-admin.ts';
 
@@ -5,6 +6,7 @@ export function memberHandlers(
   cluster: ClusterLookup<{ members: MemberAdmin }>,
 ): FeatureHandlers<`members.${string}`> {
   return {
+    declared: MEMBER_CALLS,
     calls: {
       'members.list': (input) => cluster(input).members.list(),
       'members.add': (input) => cluster(input).members.add(input),

@@ -132,7 +132,7 @@ describe.skipIf(!hasEtcd)('member administration of a local cluster', () => {
     const { members, leaderId } = await listWhere(allUp(3));
     const named = (isLeader: boolean) =>
       members.find(({ id }) => (id === leaderId) === isLeader)?.name ?? '';
-    const admin = app.clusters.get(clusterId).members;
+    const admin = (await app.clusters.get(clusterId).equipped()).members;
     await admin.handOver(named(false));
     expect((await admin.list()).leaderId).toBe(leaderId);
     await admin.handOver(named(true));

@@ -68,12 +68,14 @@ async function collectEvidence(
   const deadlineIn = (ms: number) => new Deadline(ms, () => roundTrip.factor, clock);
   const deadline = deadlineIn(Math.min(withinMs, LIMITS_MS[depth]));
   const leftMs = () => deadline.leftMs + lagMs();
-  const waitWhile = async (holds: (assessment: Assessment) => boolean): Promise<void> => {
-    while (leftMs() > 0 && !subject.isDisposed() && holds(diagnose(observations()))) {
+  const pollWhile = async (holds: () => boolean): Promise<void> => {
+    while (leftMs() > 0 && !subject.isDisposed() && holds()) {
       signal?.throwIfAborted();
       await sleep(POLL_MS, clock);
     }
   };
+  const waitWhile = (holds: (assessment: Assessment) => boolean) =>
+    pollWhile(() => holds(diagnose(observations())));
   // A timeout is no evidence against the cluster if this process hardly ran meanwhile.
   const isStarved = () => 2 * lagMs() > clock.nowMs() - startedAtMs;
   const isOver = ({ health }: Assessment) =>
@@ -82,10 +84,13 @@ async function collectEvidence(
       !(isStarved() && observations().members.some((one) => one.isSlow)));
   const isUnexplained = (now: Assessment) =>
     now.health !== 'healthy' && !isOver(now) && !now.diagnosis.findings.some(isProblem);
-  const isYoung = () => clock.nowMs() - observations().observedSinceMs < STATUS_SAMPLE_MS;
+  /** A diagnosis is costly, and cannot end the sample early while a member responds. */
+  const needsSample = (seen: Observations) =>
+    clock.nowMs() - seen.observedSinceMs < STATUS_SAMPLE_MS &&
+    (seen.members.some(({ reach }) => reach === 'answers') || !isOver(diagnose(seen)));
 
-  await waitWhile(() => !subject.isSurveyed());
-  if (depth === 'status') await waitWhile((assessment) => isYoung() && !isOver(assessment));
+  await pollWhile(() => !subject.isSurveyed());
+  if (depth === 'status') await pollWhile(() => needsSample(observations()));
   const fresh = Promise.all([sampler.survey(), collector.freshRound(depth !== 'progress')]);
   await settlesWithin(leftMs(), fresh, clock);
   if (observations().members.some(({ reach }) => reach === 'unseen')) {

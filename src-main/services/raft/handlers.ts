@@ -1,6 +1,9 @@
 import type { Clock } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import { can } from '#contract/clusters/capabilities.ts';
+import { FAULT_CALLS } from '#contract/raft/faults.ts';
+import { RAFT_STREAMS } from '#contract/raft/raft.ts';
+import { READS_STREAMS } from '#contract/raft/reads.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
@@ -21,6 +24,7 @@ export function raftHandlers(
   cluster: ClusterLookup<RaftCluster>,
 ): FeatureHandlers<`raft.${string}` | `faults.${string}` | `consistency.${string}`> {
   return {
+    declared: { ...RAFT_STREAMS, ...FAULT_CALLS, ...READS_STREAMS },
     calls: {
       'faults.set': (input) => done(cluster(input).raft.setFaults(input)),
       'faults.trigger': (input) =>

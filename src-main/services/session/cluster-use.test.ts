@@ -1,15 +1,14 @@
 import { expect, it, vi } from 'vitest';
+import { featureOf } from '../testing/features.ts';
 import { trackUse } from './cluster-use.ts';
-import type { Handlers } from './dispatcher.ts';
 
 const CONTEXT = { signal: new AbortController().signal };
 const SINK = { push: () => {}, end: () => {} };
 
 /** Returns handlers that all run `handle`, and the clusters that are in use. */
 function track(handle: () => unknown) {
-  const every = <T>(entry: T) => new Proxy({}, { get: () => entry });
   const inUse = new Set<string>();
-  const inner = { calls: every(handle), streams: every({ open: handle }) } as Handlers;
+  const inner = featureOf({ 'keys.count': handle }, { 'watch.open': { open: handle } });
   const handlers = trackUse(inner, (id) => {
     inUse.add(id);
     return { dispose: () => void inUse.delete(id) };

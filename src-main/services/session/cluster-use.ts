@@ -1,24 +1,22 @@
 /** Infers which clusters are in use from the calls and streams, so that no client has to declare it. */
 import { type Disposable, DisposableStore } from '#base/disposable.ts';
-import { CALLS, type CallName } from '#contract/calls.ts';
-import { STREAMS, type StreamName } from '#contract/streams.ts';
-import type { CallHandlers, Handlers, StreamHandlers } from './dispatcher.ts';
+import type { Feature } from './dispatcher.ts';
 import type { StreamSource } from './stream.ts';
 
 /** Wraps the handlers that reach a cluster. `use` is called before each, and its result is disposed of afterwards. */
-export function trackUse(
-  handlers: Handlers,
+export function trackUse<F extends Feature>(
+  feature: F,
   use: (clusterId: string) => Disposable | undefined,
-): Handlers {
+): F {
   const begin = (input: unknown): Disposable => {
     const usages = new DisposableStore();
     for (const usage of clusterIdsIn(input).flatMap((id) => use(id) ?? [])) usages.add(usage);
     return usages;
   };
-  const calls: Record<string, unknown> = { ...handlers.calls };
-  for (const name of Object.keys(CALLS) as CallName[]) {
-    if (CALLS[name].effect === 'app') continue;
-    const inner = handlers.calls[name] as (...args: unknown[]) => unknown;
+  const calls: Record<string, unknown> = { ...feature.calls };
+  for (const name of Object.keys(calls)) {
+    if (feature.declared[name]?.effect === 'app') continue;
+    const inner = calls[name] as (...args: unknown[]) => unknown;
     calls[name] = async (input: unknown, context: unknown) => {
       const usage = begin(input);
       try {
@@ -28,10 +26,10 @@ export function trackUse(
       }
     };
   }
-  const streams: Record<string, unknown> = { ...handlers.streams };
-  for (const name of Object.keys(STREAMS) as StreamName[]) {
-    if (STREAMS[name].effect === 'app') continue;
-    const inner = handlers.streams[name] as {
+  const streams: Record<string, unknown> = { ...feature.streams };
+  for (const name of Object.keys(streams)) {
+    if (feature.declared[name]?.effect === 'app') continue;
+    const inner = streams[name] as {
       open(...args: unknown[]): StreamSource | Promise<StreamSource>;
     };
     const open = async (input: unknown, ...rest: unknown[]): Promise<StreamSource> => {
@@ -53,11 +51,7 @@ export function trackUse(
     };
     streams[name] = { ...inner, open };
   }
-  return {
-    ...handlers,
-    calls: calls as unknown as CallHandlers,
-    streams: streams as unknown as StreamHandlers,
-  };
+  return { ...feature, calls, streams };
 }
 
 /** A comparison names a cluster in each of its sides. */

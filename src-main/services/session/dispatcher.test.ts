@@ -3,9 +3,9 @@ import { silentLogger } from '#base/logger.ts';
 import type { ServerFrame } from '#contract/wire.ts';
 import { STREAM_QUEUE_ITEMS } from '#contract/wire.ts';
 import { failure } from '../shared/errors.ts';
+import { featureOf, featuresOf } from '../testing/features.ts';
 import {
   type CallHandlers,
-  type Handlers,
   MAX_CALLS,
   MAX_STREAMS,
   Session,
@@ -65,8 +65,11 @@ function setUp() {
       },
     },
   } as unknown as StreamHandlers;
-  const handlers = { calls, streams } as Handlers;
-  const session = new Session(handlers, (frame) => frames.push(frame), silentLogger);
+  const session = new Session(
+    featuresOf(calls, streams),
+    (frame) => frames.push(frame),
+    silentLogger,
+  );
   return { session, frames, sources, waiting };
 }
 
@@ -169,14 +172,66 @@ describe('Session: calls', () => {
     const broken = () => {
       throw new Error('cannot encode');
     };
-    const handlers = {
-      calls: { 'scenarios.list': () => ({}) },
-      streams: {},
-    } as unknown as Handlers;
-    const session = new Session(handlers, broken, silentLogger);
+    const features = featuresOf({ 'scenarios.list': () => ({}) });
+    const session = new Session(features, broken, silentLogger);
     session.receive({ t: 'call', id: 1, name: 'scenarios.list', input: {} });
     await settle();
     expect(session.receive({ t: 'cancel', id: 1 })).toBe(true);
+  });
+});
+
+describe('Session: features that load on first use', () => {
+  it('keeps the order of the frames while a feature loads', async () => {
+    const loading = Promise.withResolvers<void>();
+    const handled: string[] = [];
+    const feature = featureOf(
+      { 'scenarios.list': () => handled.push('call') },
+      { 'logs.follow': { mode: 'queue', open: () => ({ dispose: () => handled.push('close') }) } },
+    );
+    const find = async (name: string) => {
+      if (name === 'logs.follow') await loading.promise;
+      return feature;
+    };
+    const session = new Session({ find }, () => {}, silentLogger);
+    session.receive({ t: 'open', id: 1, name: 'logs.follow', input: LOGS, credits: 1 });
+    session.receive({ t: 'close', id: 1 });
+    session.receive({ t: 'call', id: 2, name: 'scenarios.list' });
+    await settle();
+    expect(handled).toEqual([]);
+    loading.resolve();
+    await settle();
+    expect(handled.toSorted()).toEqual(['call', 'close']);
+  });
+
+  it('responds with an error if a feature cannot be loaded', async () => {
+    const frames: ServerFrame[] = [];
+    const find = () => Promise.reject(new Error('Cannot find module'));
+    const session = new Session({ find }, (frame) => frames.push(frame), silentLogger);
+    session.receive({ t: 'call', id: 1, name: 'scenarios.list' });
+    await settle();
+    expect(frames).toMatchObject([{ t: 'error', id: 1, error: { code: 'Internal' } }]);
+  });
+});
+
+describe('Session: a dry run', () => {
+  it('runs reads, and rejects the calls and streams that write before their handlers', async () => {
+    const frames: ServerFrame[] = [];
+    const features = featuresOf(
+      { 'keys.hasV2': () => ({ hasKeys: false }), 'keys.put': () => ({}) },
+      { 'keys.resume': { mode: 'latest', open: () => ({ dispose() {} }) } },
+    );
+    const session = new Session(features, (frame) => frames.push(frame), silentLogger);
+    const request = { input: { clusterId: 'dev' }, dryRun: true };
+    session.receive({ t: 'call', id: 1, name: 'keys.hasV2', ...request });
+    session.receive({ t: 'call', id: 2, name: 'keys.put', ...request });
+    session.receive({ t: 'open', id: 3, name: 'keys.resume', credits: 1, ...request });
+    await settle();
+    const error = { code: 'PermissionDenied', outcome: 'notApplied' };
+    expect(frames.toSorted((a, b) => a.id - b.id)).toMatchObject([
+      { t: 'result' },
+      { t: 'error', error },
+      { t: 'end', error },
+    ]);
   });
 });
 

@@ -5,10 +5,12 @@
 import { z } from 'zod';
 import type { Disposable } from '#base/disposable.ts';
 import type { Logger } from '#base/logger.ts';
+import { Sequencer } from '#base/sequencer.ts';
 import { untilAborted } from '#base/until-aborted.ts';
-import { CALLS, type CallName, type CallOutput, type CallParsed } from '#contract/calls.ts';
+import type { CallName, CallOutput, CallParsed } from '#contract/calls.ts';
+import { type Calls, type Declared, isWrite } from '#contract/define.ts';
 import type { ContractError } from '#contract/errors.ts';
-import { STREAMS, type StreamItem, type StreamName, type StreamParsed } from '#contract/streams.ts';
+import type { StreamItem, StreamName, StreamParsed } from '#contract/streams.ts';
 import type { ClientFrame, Confirmed, ServerFrame } from '#contract/wire.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { failure, toContractError } from '../shared/errors.ts';
@@ -48,9 +50,16 @@ export interface StreamHandler<N extends StreamName> {
 
 export type StreamHandlers = { [N in StreamName]: StreamHandler<N> };
 
-export interface Handlers {
-  calls: CallHandlers;
-  streams: StreamHandlers;
+/** The handlers of some calls and streams, with their entries in the contract. */
+export interface Feature {
+  declared: Calls;
+  calls: Partial<CallHandlers>;
+  streams: Partial<StreamHandlers>;
+}
+
+export interface Features {
+  /** Loads the feature that handles a call or stream. Resolves with undefined for an unknown name. */
+  find(name: string): Promise<Feature | undefined>;
   /** Rewrites an error for the cluster that the input refers to. */
   explain?: (error: unknown, input: unknown) => unknown;
 }
@@ -69,10 +78,11 @@ const credits = z.number().int().positive();
 const input = z.unknown().default({});
 const confirm = z.string().max(MAX_NAME_CHARS).optional();
 const distinctFrom = z.array(name).max(MAX_DISTINCT).optional();
+const confirmed = { confirm, distinctFrom, dryRun: z.literal(true).optional() };
 const frameSchema = z.discriminatedUnion('t', [
-  z.strictObject({ t: z.literal('call'), id, name, input, confirm, distinctFrom }),
+  z.strictObject({ t: z.literal('call'), id, name, input, ...confirmed }),
   z.strictObject({ t: z.literal('cancel'), id }),
-  z.strictObject({ t: z.literal('open'), id, name, input, credits, confirm, distinctFrom }),
+  z.strictObject({ t: z.literal('open'), id, name, input, credits, ...confirmed }),
   z.strictObject({ t: z.literal('credit'), id, credits }),
   z.strictObject({ t: z.literal('close'), id }),
 ]);
@@ -82,8 +92,13 @@ const withId = z.object({ id });
 type AnyStreamHandler = StreamHandler<StreamName>;
 type AnyCallHandler = (input: unknown, context: CallContext) => unknown;
 
+/** The feature of a request, or the error that has prevented its loading. */
+type Found = PromiseSettledResult<Feature | undefined>;
+
 export class Session implements Disposable {
-  readonly #handlers: Handlers;
+  readonly #features: Features;
+  /** A frame that waits for its feature holds back the later ones, which may cancel it or depend on it. */
+  readonly #frames = new Sequencer();
   readonly #sendFrame: (frame: ServerFrame) => void;
   readonly #logger: Logger;
   readonly #calls = new Map<number, AbortController>();
@@ -93,12 +108,12 @@ export class Session implements Disposable {
   #disposed = false;
 
   constructor(
-    handlers: Handlers,
+    features: Features,
     send: (frame: ServerFrame) => void,
     logger: Logger,
     onDispose: () => void = () => {},
   ) {
-    this.#handlers = handlers;
+    this.#features = features;
     this.#onDispose = onDispose;
     this.#sendFrame = send;
     this.#logger = logger;
@@ -112,7 +127,7 @@ export class Session implements Disposable {
     if (this.#disposed) return true;
     const parsed = frameSchema.safeParse(value);
     if (parsed.success) {
-      this.#onFrame(parsed.data);
+      void this.#frames.take(() => this.#onFrame(parsed.data));
       return true;
     }
     this.#logger.warn('malformed frame', { issues: parsed.error.issues.length });
@@ -134,16 +149,17 @@ export class Session implements Disposable {
     this.#ended.abort();
   }
 
-  #onFrame(frame: ClientFrame): void {
+  async #onFrame(frame: ClientFrame): Promise<void> {
     switch (frame.t) {
       case 'call':
-        void this.#call(frame);
+      case 'open': {
+        const [found] = await Promise.allSettled([this.#features.find(frame.name)]);
+        if (this.#disposed) return;
+        void (frame.t === 'call' ? this.#call(frame, found) : this.#open(frame, found));
         break;
+      }
       case 'cancel':
         this.#calls.get(frame.id)?.abort();
-        break;
-      case 'open':
-        void this.#open(frame);
         break;
       case 'credit':
         // The client may grant credits before it learns that the stream has ended.
@@ -156,23 +172,19 @@ export class Session implements Disposable {
     }
   }
 
-  async #call(frame: Extract<ClientFrame, { t: 'call' }>): Promise<void> {
+  async #call(frame: Extract<ClientFrame, { t: 'call' }>, found: Found): Promise<void> {
     const controller = new AbortController();
-    const outcome = new RequestOutcome(frame.name);
+    const outcome = outcomeOf(frame.name, found);
     let isOurs = false;
     try {
-      if (!Object.hasOwn(CALLS, frame.name)) {
-        throw failure('Unsupported', `unknown call ${JSON.stringify(frame.name)}`);
-      }
+      const { declared, handler } = admit<AnyCallHandler>(frame, found);
       this.#assertFreeId(frame.id);
       if (this.#calls.size >= MAX_CALLS) {
         throw failure('Unavailable', clustersMessage('tooManyCalls', { max: MAX_CALLS }));
       }
       this.#calls.set(frame.id, controller);
       isOurs = true;
-      const callName = frame.name as CallName;
-      const input: unknown = CALLS[callName].input.parse(frame.input ?? {});
-      const handler = this.#handlers.calls[callName] as AnyCallHandler;
+      const input: unknown = declared.input.parse(frame.input ?? {});
       const sessionEnded = this.#ended.signal;
       const context = {
         signal: controller.signal,
@@ -199,20 +211,16 @@ export class Session implements Disposable {
     }
   }
 
-  async #open(frame: Extract<ClientFrame, { t: 'open' }>): Promise<void> {
-    const outcome = new RequestOutcome(frame.name);
+  async #open(frame: Extract<ClientFrame, { t: 'open' }>, found: Found): Promise<void> {
+    const outcome = outcomeOf(frame.name, found);
     let stream: OutgoingStream | undefined;
     try {
-      if (!Object.hasOwn(STREAMS, frame.name)) {
-        throw failure('Unsupported', `unknown stream ${JSON.stringify(frame.name)}`);
-      }
+      const { declared, handler } = admit<AnyStreamHandler>(frame, found);
       this.#assertFreeId(frame.id);
       if (this.#streams.size >= MAX_STREAMS) {
         throw failure('Unavailable', clustersMessage('tooManyStreams', { max: MAX_STREAMS }));
       }
-      const streamName = frame.name as StreamName;
-      const input = STREAMS[streamName].input.parse(frame.input ?? {});
-      const handler = this.#handlers.streams[streamName] as AnyStreamHandler;
+      const input = declared.input.parse(frame.input ?? {});
       stream = this.#newStream(frame, handler, outcome);
       this.#streams.set(frame.id, stream);
       const context = { confirm: frame.confirm, distinctFrom: frame.distinctFrom };
@@ -262,7 +270,7 @@ export class Session implements Disposable {
   }
 
   #explained(error: unknown, input: unknown): unknown {
-    return this.#handlers.explain?.(error, input) ?? error;
+    return this.#features.explain?.(error, input) ?? error;
   }
 
   #toError(error: unknown): ContractError {
@@ -278,4 +286,27 @@ export class Session implements Disposable {
       this.#logger.error('cannot send a frame', { t: frame.t, error: String(error) });
     }
   }
+}
+
+function outcomeOf(name: string, found: Found): RequestOutcome {
+  const declared = found.status === 'fulfilled' ? found.value?.declared[name] : undefined;
+  return new RequestOutcome(name, declared?.effect ?? 'read');
+}
+
+/** Returns the declaration and the handler of a request. Throws Unsupported, and PermissionDenied for a dry run's write. */
+function admit<Handler>(
+  { t, name, dryRun }: Extract<ClientFrame, { t: 'call' | 'open' }>,
+  found: Found,
+): { declared: Declared; handler: Handler } {
+  if (found.status === 'rejected') throw found.reason;
+  const declared = found.value?.declared[name];
+  const handlers: Record<string, unknown> = found.value?.[t === 'call' ? 'calls' : 'streams'] ?? {};
+  if (declared === undefined || !Object.hasOwn(handlers, name)) {
+    const kind = t === 'call' ? 'call' : 'stream';
+    throw failure('Unsupported', `unknown ${kind} ${JSON.stringify(name)}`);
+  }
+  if (dryRun && isWrite(declared.effect)) {
+    throw failure('PermissionDenied', `a dry run cannot write, so ${name} was not run`);
+  }
+  return { declared, handler: handlers[name] as Handler };
 }

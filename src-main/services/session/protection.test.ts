@@ -7,22 +7,22 @@ import { silentLogger } from '#base/logger.ts';
 import { CALLS, type CallName } from '#contract/calls.ts';
 import type { Declared, Effect } from '#contract/define.ts';
 import { STREAMS, type StreamName } from '#contract/streams.ts';
-import type { Handlers } from './dispatcher.ts';
+import { type AllHandlers, featureOf } from '../testing/features.ts';
 import { ClusterMarks, type Protection, protectClusters } from './protection.ts';
 
 const CALL_NAMES = Object.keys(CALLS) as CallName[];
 const STREAM_NAMES = Object.keys(STREAMS) as StreamName[];
 
 /** Handlers that record which calls reach them. */
-function noting(): { handlers: Handlers; reached: string[] } {
+function noting(): { handlers: AllHandlers; reached: string[] } {
   const reached: string[] = [];
   const calls = CALL_NAMES.map((name) => [name, () => void reached.push(name)]);
   const streams = STREAM_NAMES.map((name) => [
     name,
     { mode: 'all', open: () => ({ dispose: () => void reached.push(name) }) },
   ]);
-  const handlers = { calls: Object.fromEntries(calls), streams: Object.fromEntries(streams) };
-  return { handlers: handlers as unknown as Handlers, reached };
+  const handlers = featureOf(Object.fromEntries(calls), Object.fromEntries(streams));
+  return { handlers, reached };
 }
 
 const LOCAL = { kind: 'local', engine: 'bundled' } as const;
@@ -38,7 +38,7 @@ const PROTECTED: Readonly<Record<string, Protection>> = {
   farProd: { ...REMOTE, name: 'Far', readOnly: true, guarded: false },
 };
 const SAME_ID = { id: 'prod', name: 'Production', readOnly: true, guarded: false, etcdIds: [] };
-const protect = (handlers: Handlers) =>
+const protect = (handlers: AllHandlers) =>
   protectClusters(
     handlers,
     (id) => PROTECTED[id] ?? null,

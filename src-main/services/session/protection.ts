@@ -10,13 +10,11 @@ import { z } from 'zod';
 import { systemErrorCode } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
 import { Sequencer } from '#base/sequencer.ts';
-import { CALLS, type CallName } from '#contract/calls.ts';
 import { type Capability, type ConnectionType, can } from '#contract/clusters/capabilities.ts';
-import { NODE_CALLS } from '#contract/clusters/clusters.ts';
+import { CLUSTER_CALLS, NODE_CALLS } from '#contract/clusters/clusters.ts';
 import { PRODUCT_NAMES, type StoreProduct } from '#contract/clusters/store-address.ts';
 import type { ClusterTraits, ProtectedCluster } from '#contract/clusters/summary.ts';
 import { type Declared, type Effect, isWrite } from '#contract/define.ts';
-import { STREAMS, type StreamName } from '#contract/streams.ts';
 import type { Confirmed } from '#contract/wire.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { remoteMessage } from '#messages/remote.ts';
@@ -24,7 +22,7 @@ import { snapshotsMessage } from '#messages/snapshots.ts';
 import { storesMessage } from '#messages/stores.ts';
 import { failure } from '../shared/errors.ts';
 import { JsonFile } from '../shared/json-file.ts';
-import type { CallContext, CallHandlers, Handlers, StreamHandlers } from './dispatcher.ts';
+import type { CallContext, Feature } from './dispatcher.ts';
 
 const schema = z.object({ schemaVersion: z.literal(1), clusterIds: z.array(z.string()) });
 
@@ -105,12 +103,12 @@ export type Protection = Pick<ClusterTraits, 'name' | 'readOnly' | 'guarded'> &
   ConnectionType;
 
 /** Wraps the handlers with the checks, so that no client or view can bypass them. */
-export function protectClusters(
-  handlers: Handlers,
+export function protectClusters<F extends Feature>(
+  feature: F,
   protectionOf: (clusterId: string) => Protection | null,
   protectedWithSameId: (clusterId: string) => Promise<ProtectedCluster[]>,
   identify?: (clusterId: string) => Promise<void> | undefined,
-): Handlers {
+): F {
   const check = async (declared: Declared, input: unknown, confirmed: Confirmed): Promise<void> => {
     const { needs } = declared;
     const effect = declared.destroysIf?.(input) ? 'destroy' : declared.effect;
@@ -130,30 +128,27 @@ export function protectClusters(
     if (changesOnlyProcesses(declared, cluster)) return;
     checkSameId(cluster, await protectedWithSameId(clusterId), effect, confirmed);
   };
-  const calls: Record<string, unknown> = { ...handlers.calls };
-  for (const name of Object.keys(CALLS) as CallName[]) {
-    if (!isChecked(CALLS[name])) continue;
-    const inner = handlers.calls[name] as (...args: unknown[]) => unknown;
+  const calls: Record<string, unknown> = { ...feature.calls };
+  for (const [name, declared] of Object.entries(feature.declared)) {
+    if (!Object.hasOwn(calls, name) || !isChecked(declared)) continue;
+    const inner = calls[name] as (...args: unknown[]) => unknown;
     calls[name] = async (input: unknown, context: Partial<CallContext>) => {
-      await check(CALLS[name], input, context);
+      await check(declared, input, context);
       context.signal?.throwIfAborted();
       return inner(input, context);
     };
   }
-  const streams: Record<string, unknown> = { ...handlers.streams };
-  for (const name of Object.keys(STREAMS) as StreamName[]) {
-    if (!isChecked(STREAMS[name])) continue;
-    const inner = handlers.streams[name] as { open(...args: unknown[]): unknown };
+  const streams: Record<string, unknown> = { ...feature.streams };
+  for (const [name, declared] of Object.entries(feature.declared)) {
+    if (!Object.hasOwn(streams, name) || !isChecked(declared)) continue;
+    const inner = streams[name] as { open(...args: unknown[]): unknown };
     const open = async (input: unknown, sink: unknown, context: Confirmed) => {
-      await check(STREAMS[name], input, context);
+      await check(declared, input, context);
       return inner.open(input, sink, context);
     };
     streams[name] = { ...inner, open };
   }
-  return {
-    calls: calls as unknown as CallHandlers,
-    streams: streams as unknown as StreamHandlers,
-  };
+  return { ...feature, calls, streams };
 }
 
 /** Returns the error for a cluster that lacks a capability. */
@@ -219,13 +214,13 @@ function checkProtection(cluster: Protection, effect: Effect, confirm: string | 
 }
 
 function changesOnlyConnection(declared: Declared, cluster: ConnectionType): boolean {
-  if (declared === CALLS['clusters.remove']) return !can(cluster, 'processes');
-  return declared === CALLS['clusters.unguard'];
+  if (declared === CLUSTER_CALLS['clusters.remove']) return !can(cluster, 'processes');
+  return declared === CLUSTER_CALLS['clusters.unguard'];
 }
 
 /** The owner of a local cluster may stop its nodes, whatever other connections lead to it, unless that deletes data. */
 function changesOnlyProcesses(declared: Declared, { throwAway }: Protection): boolean {
-  if (declared === CALLS['clusters.stop']) return !throwAway;
+  if (declared === CLUSTER_CALLS['clusters.stop']) return !throwAway;
   return Object.values<Declared>(NODE_CALLS).includes(declared);
 }
 

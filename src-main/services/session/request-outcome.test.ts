@@ -1,10 +1,15 @@
 import { expect, test } from 'vitest';
 import { CodedError } from '#base/errors.ts';
+import { CALLS } from '#contract/calls.ts';
+import type { Calls } from '#contract/define.ts';
+import { STREAMS } from '#contract/streams.ts';
 import { KVService, LeaseService } from '#proto/etcd/rpc.ts';
 import { type Outcome, RemoteError } from '#remote/errors.ts';
 import { trackWrite } from '#remote/write-tracker.ts';
 import { failure } from '../shared/errors.ts';
 import { RequestOutcome } from './request-outcome.ts';
+
+const DECLARED: Calls = { ...CALLS, ...STREAMS };
 
 function remote(outcome: Outcome): RemoteError {
   return new RemoteError({ code: 'NoLeader', outcome, elsewhere: false, endpoint: 'a' }, 'no');
@@ -28,7 +33,7 @@ function reword(): never {
 }
 
 async function outcomeOf(name: string, handler: () => Promise<unknown>): Promise<unknown> {
-  const request = new RequestOutcome(name);
+  const request = new RequestOutcome(name, DECLARED[name]?.effect ?? 'read');
   const { outcome } = request.of(await request.track(handler).catch((error: unknown) => error));
   return outcome;
 }
@@ -72,7 +77,7 @@ test('a change to processes is never reported as not applied once it has started
 });
 
 test('a cancelled write is unknown, because its handler may still be running', () => {
-  const request = new RequestOutcome('keys.put');
+  const request = new RequestOutcome('keys.put', 'write');
   const cancelled = failure('Cancelled', 'cancelled');
   expect(request.of(cancelled, true)).toEqual({ outcome: 'notApplied' });
   request.track(() => {});

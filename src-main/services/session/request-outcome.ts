@@ -1,13 +1,9 @@
 /** Decides what a client is told about the outcome of a call or stream that has failed. */
-import { CALLS } from '#contract/calls.ts';
-import { type Calls, type Effect, isWrite } from '#contract/define.ts';
+import { type Effect, isWrite } from '#contract/define.ts';
 import type { ContractError } from '#contract/errors.ts';
-import { STREAMS } from '#contract/streams.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { WriteTracker } from '#remote/write-tracker.ts';
 import { isUnexpected } from '../shared/errors.ts';
-
-const DECLARED: Calls = { ...CALLS, ...STREAMS };
 
 /**
  * The requests that change a cluster only through calls that the tracker sees. The others also change processes or
@@ -22,8 +18,8 @@ export class RequestOutcome {
   readonly #writes: WriteTracker | null;
   #hasStarted = false;
 
-  constructor(name: string) {
-    this.#effect = DECLARED[name]?.effect ?? 'read';
+  constructor(name: string, effect: Effect) {
+    this.#effect = effect;
     this.#writes = isWrite(this.#effect) && FULLY_TRACKED.test(name) ? new WriteTracker() : null;
   }
 

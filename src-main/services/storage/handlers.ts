@@ -1,4 +1,5 @@
 import type { RevisionAt } from '#contract/storage/storage.ts';
+import { STORAGE_CALLS, STORAGE_STREAMS } from '#contract/storage/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
@@ -18,6 +19,7 @@ export function storageHandlers(
   }>,
 ): FeatureHandlers<`storage.${string}`> {
   return {
+    declared: { ...STORAGE_CALLS, ...STORAGE_STREAMS },
     calls: {
       'storage.compact': (input) => cluster(input).storage.compact(input),
       'storage.defragment': (input) => cluster(input).storage.defragment(input),

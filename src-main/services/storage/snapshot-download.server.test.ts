@@ -11,7 +11,7 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { Cluster } from '../clusters/cluster.ts';
+import { Cluster, type EquippedCluster } from '../clusters/cluster.ts';
 import { openSnapshot } from './snapshot-download.ts';
 
 const MIB = 1024 * 1024;
@@ -77,7 +77,7 @@ class StallingLine {
 describe.skipIf(!hasEtcd)('a snapshot download', inFull, () => {
   let member: TestMember;
   let direct: EtcdConnection;
-  let cluster: Cluster;
+  let cluster: EquippedCluster;
   const rest: { dispose(): void }[] = [];
 
   beforeEach(async () => {
@@ -97,7 +97,7 @@ describe.skipIf(!hasEtcd)('a snapshot download', inFull, () => {
   const inspect = async (endpoint: string) => {
     const times = { clock: systemClock, wallClockMs: Date.now };
     const profile = { id: 'far', endpoints: [endpoint], access: new Access() };
-    cluster = Cluster.remote(profile, () => traits, tmpdir(), times);
+    cluster = await Cluster.remote(profile, () => traits, tmpdir(), times).equipped();
     rest.push(cluster.monitor.follow(() => {}));
     const isThere = () => {
       const [node] = cluster.monitor.overview().nodes;

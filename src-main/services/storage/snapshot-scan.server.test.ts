@@ -9,7 +9,7 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { putPairs } from '#test/bench/put-pairs.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
-import { Cluster } from '../clusters/cluster.ts';
+import { Cluster, type EquippedCluster } from '../clusters/cluster.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { PartialUsage } from './partial-usage.ts';
 import type { RetainedVersion } from './retained-version.ts';
@@ -39,7 +39,7 @@ async function scan(etcd: EtcdConnection, prefix: string): Promise<string[]> {
 
 describe.skipIf(!hasEtcd)('a copy of a store', () => {
   let member: TestMember;
-  let cluster: Cluster;
+  let cluster: EquippedCluster;
   let deletedAt = 0;
 
   beforeAll(async () => {
@@ -48,7 +48,7 @@ describe.skipIf(!hasEtcd)('a copy of a store', () => {
     const flags = { throwAway: false, readOnly: false, guarded: false };
     const traits = { name: 'far', engine: null, color: null, group: null, ...flags };
     const times = { clock: systemClock, wallClockMs: Date.now };
-    cluster = Cluster.remote(target, () => traits, tmpdir(), times);
+    cluster = await Cluster.remote(target, () => traits, tmpdir(), times).equipped();
     const { client } = member;
     await putPairs(cluster.etcd, MANY, (i) => [`/many/${i + MANY}`.padEnd(20), `${i}`.padEnd(80)]);
     for (const key of ['/a/kept', '/a/again', '/a/old', '/a/old']) await client.put(key, key);

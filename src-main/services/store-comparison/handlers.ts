@@ -1,4 +1,9 @@
+import { EXPERIMENT_STREAMS } from '#contract/store-comparison/experiments.ts';
 import type { ComparisonTopic } from '#contract/store-comparison/topics.ts';
+import {
+  STORE_COMPARISON_CALLS,
+  STORE_COMPARISON_STREAMS,
+} from '#contract/store-comparison/topics.ts';
 import type { FeatureHandlers } from '../session/feature-handlers.ts';
 import type { Experiments } from './experiments/service.ts';
 import type { OwnNotes } from './own-notes.ts';
@@ -15,6 +20,7 @@ export function storeComparisonHandlers({
   experiments,
 }: StoreComparisonServices): FeatureHandlers<`storeComparison.${string}`> {
   return {
+    declared: { ...STORE_COMPARISON_CALLS, ...STORE_COMPARISON_STREAMS, ...EXPERIMENT_STREAMS },
     calls: {
       'storeComparison.topics': () => topics(),
       'storeComparison.setNote': (input) => ownNotes.set(input),

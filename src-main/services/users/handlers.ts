@@ -1,4 +1,5 @@
 import type { UserTable } from '#contract/users/users.ts';
+import { USER_CALLS } from '#contract/users/users.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { type ClusterAccess, knownOrThrow } from './access.ts';
@@ -6,7 +7,7 @@ import { removeRole, setRole } from './role-changes.ts';
 import { addUser, removeUser, setRoles } from './user-changes.ts';
 import { allowsAnonymous, canBeEnabled, userTable } from './users.ts';
 
-/** The calls that also change the app's own login are in clusters/handlers.ts. */
+/** The calls that also change the app's own login are in clusters/login-handlers.ts. */
 type Names =
   `users.${'table' | 'current' | 'add' | 'setRoles' | 'remove' | 'setRole' | 'removeRole'}`;
 
@@ -21,6 +22,7 @@ export function userHandlers(
     return done(work.finally(() => access.expire()));
   };
   return {
+    declared: USER_CALLS,
     calls: {
       'users.table': async (input) => {
         const { access } = cluster(input);

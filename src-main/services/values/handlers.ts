@@ -1,3 +1,4 @@
+import { VALUE_CALLS } from '#contract/values/values.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { messageTypesOf, type ValueDecoder } from './value-decoder.ts';
 
@@ -5,6 +6,7 @@ export function valueHandlers(
   decoder: ClusterLookup<ValueDecoder>,
 ): FeatureHandlers<`values.${string}`> {
   return {
+    declared: VALUE_CALLS,
     calls: {
       'values.decode': (input) => decoder(input).decode(input.items, input),
       'values.preview': (input) => decoder(input).previews(input.items),
@@ -21,7 +23,7 @@ export function valueHandlers(
         return decoder(input).settings();
       },
       'values.loadDecryptionKeys': async (input) => {
-        decoder(input).loadDecryptionKeys(input.configuration);
+        await decoder(input).loadDecryptionKeys(input.configuration);
         return decoder(input).settings();
       },
       'values.forgetDecryptionKeys': (input) => {

@@ -101,9 +101,9 @@ describe('Kubernetes objects', () => {
     const items = [item('/registry/secrets/shop/db', encrypt(secret({ password: PASSWORD })))];
     const locked = { format: 'encrypted', text: null, title: 'aescbc:key1' };
     expect(await decoder.decode(items)).toMatchObject([locked]);
-    decoder.loadDecryptionKeys(ENCRYPTION_CONFIGURATION.replace('name: key1', 'name: key2'));
+    await decoder.loadDecryptionKeys(ENCRYPTION_CONFIGURATION.replace('name: key1', 'name: key2'));
     expect((await decoder.decode(items))[0]?.problems[0]?.message).toContain('key1');
-    decoder.loadDecryptionKeys(ENCRYPTION_CONFIGURATION);
+    await decoder.loadDecryptionKeys(ENCRYPTION_CONFIGURATION);
     const decrypted = await decoder.decode(items);
     expect(decrypted).toMatchObject([{ title: 'Secret shop/db', encryption: { keyName: 'key1' } }]);
     expect(JSON.stringify([decrypted, await decoder.previews(items)])).not.toMatch(LEAK);

@@ -8,7 +8,6 @@ import type { Change } from '#common/changes/summary-search.ts';
 import { displayBytes } from '#common/escapes.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { exposesSecrets, isSensitive, needsDecoder } from '#common/values/sensitive.ts';
-import { summaryOf } from '#common/values/summary.ts';
 import { isVerbatim } from '#common/values/verbatim.ts';
 import type { ValueSummary } from '#contract/history/history.ts';
 import {
@@ -24,7 +23,8 @@ import {
 import type { ValuePreview } from '#contract/values/preview.ts';
 import { valuesMessage } from '#messages/values.ts';
 import { loadCodec } from '../kubernetes-codec/codec.ts';
-import { DecryptionKeys, describeEncryption } from '../kubernetes-codec/encryption.ts';
+import type { DecryptionKeys } from '../kubernetes-codec/decryption-keys.ts';
+import { describeEncryption } from '../kubernetes-codec/encryption.ts';
 import { recognize } from '../kubernetes-codec/recognize.ts';
 import { failure } from '../shared/errors.ts';
 import { encrypted, presentObject, print, type Unprinted, unreadable } from './kubernetes-value.ts';
@@ -124,6 +124,8 @@ export class ValueDecoder {
 
   /** Lets other requests run between the changes, because parsing two large values takes tens of milliseconds. */
   async summarizeAll(changes: readonly Change[]): Promise<ValueSummary[]> {
+    // The parsers are large, and every cluster has a decoder.
+    const { summaryOf } = await import('#common/values/summary.ts');
     const summaries: ValueSummary[] = [];
     for (const change of changes) {
       if (summaries.length > 0) await setImmediate();
@@ -183,7 +185,8 @@ export class ValueDecoder {
   }
 
   /** Replaces the keys by those of an EncryptionConfiguration. They are never saved. Throws InvalidArgument. */
-  loadDecryptionKeys(configuration: string): void {
+  async loadDecryptionKeys(configuration: string): Promise<void> {
+    const { DecryptionKeys } = await import('../kubernetes-codec/decryption-keys.ts');
     this.#keys = DecryptionKeys.parse(configuration);
   }
 

@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.ts';
 import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import type { WatchItem } from '#contract/watch/watch.ts';
+import { WATCH_CALLS, WATCH_STREAMS } from '#contract/watch/watch.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { toRange } from '../keys/keys.ts';
 import type { LeaseInspector } from '../leases/leases.ts';
@@ -33,6 +34,7 @@ export function watchHandlers(
   /** The watches that report progress, with the IDs of their clusters. */
   const reporting = new Map<OpenWatch, string>();
   return {
+    declared: { ...WATCH_CALLS, ...WATCH_STREAMS },
     calls: {
       'watch.evidence': (input) => readEvidence(clusterOf(input), input),
       'watch.requestProgress': async (input) => {

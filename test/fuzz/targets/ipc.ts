@@ -6,8 +6,9 @@ import { CONTRACT_ERROR_CODES } from '#contract/errors.ts';
 import { STREAMS } from '#contract/streams.ts';
 import type { ServerFrame } from '#contract/wire.ts';
 import { decodeFrame } from '#hosts/browser/frame-codec.ts';
-import { type Handlers, Session } from '#services/session/dispatcher.ts';
+import { type Features, Session } from '#services/session/dispatcher.ts';
 import type { StreamSink } from '#services/session/stream.ts';
+import { featuresOf } from '#services/testing/features.ts';
 import { oneOf, randomBytes } from '../mutate.ts';
 import { Finding, refusedBy, type Target } from '../target.ts';
 
@@ -84,16 +85,16 @@ function frame(random: Random): unknown {
 }
 
 /** Returns handlers that respond to every call and push a few items on every stream. */
-function someHandlers(): Handlers {
+function someHandlers(): Features {
   const call = (input: unknown) => ({ input });
   const open = (input: unknown, sink: StreamSink<unknown>) => {
     for (let i = 0; i < 3; i++) sink.push({ i, input });
     return { dispose() {} };
   };
-  return {
-    calls: Object.fromEntries(CALL_NAMES.map((name) => [name, call])),
-    streams: Object.fromEntries(STREAM_NAMES.map((name) => [name, { mode: 'queue', open }])),
-  } as unknown as Handlers;
+  return featuresOf(
+    Object.fromEntries(CALL_NAMES.map((name) => [name, call])),
+    Object.fromEntries(STREAM_NAMES.map((name) => [name, { mode: 'queue', open }])),
+  );
 }
 
 const idOf = (value: unknown) =>

@@ -4,15 +4,13 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { CodedError } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
 import { flagName, mapPaths, normalizeFlag } from '#common/clusters/node-flags.ts';
-import type { LoadedSeed, TimingPreset } from '#contract/clusters/local.ts';
-import type { SeedFile, Started } from '#contract/clusters/setup.ts';
+import type { TimingPreset } from '#contract/clusters/local.ts';
+import type { SeedFile } from '#contract/clusters/setup.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
-import { seedText } from '#services/clusters/setup/seed-notes.ts';
 import type { Engine } from '#supervisor/definition.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
 import { clientHostOption, integer, nonEmpty } from '../options.ts';
 import { type Output, UsageError } from '../output/output.ts';
-import { suggest } from '../suggested-command.ts';
 
 /** The options that `clusters set` can change later. */
 export interface ChangeableFlags {
@@ -179,33 +177,6 @@ export function warnOfIgnoredFlags(
     const verb = flags.length === 1 ? 'has' : 'have';
     output.err(`Warning: ${flags.join(', ')} ${verb} no effect: ${reason}\n`);
   }
-}
-
-export function reportSeed(seed: LoadedSeed | undefined, output: Output): void {
-  if (seed !== undefined) output.err(seedText(seed));
-}
-
-/** `target` are the flags that select the cluster in a suggested command. */
-export function reportStart(
-  { fullAlarm: alarm, peerPortWarning }: Started,
-  target: readonly string[],
-  output: Output,
-): void {
-  if (peerPortWarning !== undefined) output.err(`Warning: ${peerPortWarning}\n`);
-  if (alarm === undefined) return;
-  const login = alarm.needsRoot ? ['--user', 'root'] : [];
-  const disarm = suggest(['storage', 'disarm', 'nospace', ...target, ...login]);
-  const texts = {
-    disarmed: 'The data fits the new quota, so the NOSPACE alarm was disarmed.',
-    active: `Warning: the NOSPACE alarm still blocks writes: ${alarm.cause}`,
-    unknown: `Warning: cannot check or disarm a NOSPACE alarm: ${alarm.cause}\nhint: if writes fail with "database space exceeded", run: ${disarm}`,
-  };
-  output.err(`${texts[alarm.state]}\n`);
-}
-
-/** Returns the `target` of `reportStart` for a saved cluster. */
-export function savedTarget(id: string, { dataDir }: { dataDir?: string | undefined }): string[] {
-  return ['--cluster', id, ...(dataDir === undefined ? [] : ['--data-dir', dataDir])];
 }
 
 /** The URL of a database still has its password. Throws EngineUnusable. */

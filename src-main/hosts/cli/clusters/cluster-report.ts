@@ -1,6 +1,5 @@
 /** Formats the state of clusters as tables and as JSON. */
 
-import { shownName } from '#common/escapes.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
@@ -12,6 +11,7 @@ import { errorLines, healthOf, reportedHealth, tlsNote } from '../status/health.
 import type { Route } from '../target/route.ts';
 import { clientHostJson, clientHostLines, exposureNote } from './client-host.ts';
 import { isLockedOut, runningEndpoints } from './cluster-state.ts';
+import { title } from './find-cluster.ts';
 
 export function listJson(overviews: readonly ClusterOverview[]) {
   return overviews.map((overview) => {
@@ -128,10 +128,6 @@ function healthText(overview: ClusterOverview): string {
 /** A member that cannot be reached from here is not reported as down. */
 function upText({ upCount, nodeCount, unseenCount }: ClusterSummary): string {
   return `${upCount} of ${nodeCount} ${unseenCount === 0 ? 'up' : 'seen'}`;
-}
-
-export function title({ id, name }: ClusterSummary): string {
-  return name === id ? id : `${id} (${shownName(name)})`;
 }
 
 const HEALTH_LABELS: Record<ReturnType<typeof reportedHealth>, string> = {

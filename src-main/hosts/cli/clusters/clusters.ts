@@ -21,10 +21,7 @@ import {
   type ClusterFlags,
   engineOf,
   noteIgnoredVariables,
-  reportSeed,
-  reportStart,
   savedFlagsOf,
-  savedTarget,
   seedOf,
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
@@ -32,6 +29,7 @@ import { listJson, listTable, statusJson, statusTable } from './cluster-report.t
 import { examined, overviewOf, waitForSecurity, waitForStart } from './cluster-state.ts';
 import { findLocal } from './find-cluster.ts';
 import { noteMissingGateway } from './gateway-note.ts';
+import { reportSeed, reportStart, savedTarget } from './start-report.ts';
 import { isUnused } from './unused-folder.ts';
 import { warnOfUntold } from './up-pause.ts';
 

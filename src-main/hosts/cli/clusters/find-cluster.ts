@@ -74,3 +74,8 @@ export function sharedNameWarning(
   const warning = `Warning: ${wanted} selects the local cluster, not the saved connection.\n`;
   return `${fact}${warning}hint: remove the local cluster, or rename the connection: ${rename}\n`;
 }
+
+/** Names a cluster by its id, and by its name if that differs. */
+export function title({ id, name }: ClusterSummary): string {
+  return name === id ? id : `${id} (${shownName(name)})`;
+}

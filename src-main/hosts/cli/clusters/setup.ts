@@ -12,17 +12,15 @@ import { dataDirFlag, suggest } from '../suggested-command.ts';
 import { warnIfExposed } from './client-host.ts';
 import {
   type ChangeableFlags,
-  reportSeed,
-  reportStart,
   type SeedFlags,
   savedFlagsOf,
-  savedTarget,
   seedOf,
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
 import { overviewOf, runningEndpoints, waitForStart } from './cluster-state.ts';
 import { type CommonOptions, printStatus, warnAboutLogin } from './clusters.ts';
 import { findLocal } from './find-cluster.ts';
+import { reportSeed, reportStart, savedTarget } from './start-report.ts';
 
 const AUTH_DISABLED = `Warning: the reset turned off authentication, so clients that log in may fail.
 hint: run "etcdctl user add root" and "etcdctl auth enable" again, or seed from a snapshot that has the users

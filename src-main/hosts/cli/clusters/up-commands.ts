@@ -26,8 +26,9 @@ export async function performOnUp(
       return await pauseLeaseExpiry(cluster, name === 'pause-leases');
     }
     assertCan('faults');
-    if (name === 'heal') return await cluster.raft.healAll();
-    return await cluster.raft.trigger({ clusterId: id, failure: name as Failure, prefix, lease });
+    const { raft } = await cluster.equipped();
+    if (name === 'heal') return await raft.healAll();
+    return await raft.trigger({ clusterId: id, failure: name as Failure, prefix, lease });
   } finally {
     cluster.disconnect();
   }

@@ -29,12 +29,11 @@ import type { Output } from '../output/output.ts';
 import {
   type ClusterFlags,
   engineOf,
-  reportSeed,
-  reportStart,
   savedFlagsOf,
   seedOf,
   warnOfIgnoredFlags,
 } from './cluster-options.ts';
+import { reportSeed, reportStart } from './start-report.ts';
 
 /** Returns the settings that cannot change later. Throws EngineUnusable, DefinitionInvalid. */
 export async function fixedSettings(options: ClusterFlags): Promise<StandaloneSettings> {

@@ -22,7 +22,7 @@ export async function decoderFor(
 ): Promise<Decode> {
   const decoder = new ValueDecoder(null);
   if (flags.encryptionConfig !== undefined) {
-    decoder.loadDecryptionKeys((await readSmallFile(flags.encryptionConfig)).toString());
+    await decoder.loadDecryptionKeys((await readSmallFile(flags.encryptionConfig)).toString());
   }
   const given = await Promise.all(
     (flags.proto ?? []).map(async (name) => ({ name, content: await readSmallFile(name) })),

@@ -60,11 +60,24 @@ const count = integer(1, Number.MAX_SAFE_INTEGER);
 
 type Report = (exitCode: number) => void;
 
-export function addKeys(program: Command, output: Output, report: Report): void {
+/** `name` is the subcommand that will run, if that is known. */
+export function addKeys(program: Command, output: Output, report: Report, name?: string): void {
   const keys = program
     .command('keys')
     .description('read, write, watch, copy, move, delete, export and restore keys in any cluster')
     .addHelpText('after', KEYS_HELP);
+  // The commands that scripts repeat start faster without the others.
+  if (name === 'get' || name === 'list') addReaders(keys, output, report);
+  else if (name === 'put') addWriters(keys, output, report);
+  else addAll(keys, output, report);
+  for (const command of keys.commands.filter((one) => NEVER_PROMPTING.includes(one.name()))) {
+    command.option('-y, --yes', 'has no effect, because this command does not prompt');
+  }
+  addSnapshotFlag(keys, ['diff', 'copy']);
+  addSnapshotFlag(keys, ['list', 'get', 'search', 'history', 'export', 'usage', 'manifests']);
+}
+
+function addAll(keys: Command, output: Output, report: Report): void {
   addReaders(keys, output, report);
   addChanges(prefixed(common(keys.command('changes'))), output, report);
   defineDiff(prefixed(common(keys.command('diff'))), output, report);
@@ -75,11 +88,6 @@ export function addKeys(program: Command, output: Output, report: Report): void 
   addFiles(keys, output, report);
   addManifests(common(keys.command('manifests')), output, report);
   addOperations(keys, output, report);
-  for (const command of keys.commands.filter((one) => NEVER_PROMPTING.includes(one.name()))) {
-    command.option('-y, --yes', 'has no effect, because this command does not prompt');
-  }
-  addSnapshotFlag(keys, ['diff', 'copy']);
-  addSnapshotFlag(keys, ['list', 'get', 'search', 'history', 'export', 'usage', 'manifests']);
 }
 
 function addReaders(keys: Command, output: Output, report: Report): void {

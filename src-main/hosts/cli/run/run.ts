@@ -9,8 +9,8 @@ import {
   type ClusterFlags,
   nodeFlagsOf,
   noteIgnoredVariables,
-  reportSeed,
 } from '../clusters/cluster-options.ts';
+import { reportSeed } from '../clusters/start-report.ts';
 import { shellQuote } from '../environment.ts';
 import type { Output } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';

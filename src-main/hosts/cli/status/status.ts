@@ -4,7 +4,6 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
-import { statusJson } from '../clusters/cluster-report.ts';
 import { examined, overviewWhere } from '../clusters/cluster-state.ts';
 import { findCluster } from '../clusters/find-cluster.ts';
 import { withSharedFolder } from '../data-folder.ts';
@@ -74,7 +73,8 @@ async function showAll(flags: StatusFlags, output: Output): Promise<number> {
   });
   for (const overview of overviews) {
     const route = { cluster: overview.cluster.id, dataDir: flags.dataDir, credentials: [] };
-    output.out(flags.json ? jsonOf(overview, route) : wrapProse(lineOf(overview), process.stdout));
+    const line = wrapProse(lineOf(overview), process.stdout);
+    output.out(flags.json ? await jsonOf(overview, route) : line);
   }
   return overviews.some(failsHealthCheck) ? EXIT_FAILURE : EXIT_OK;
 }
@@ -85,7 +85,9 @@ function lineOf(overview: ClusterOverview): string {
   return `${[healthOf(overview).sentence, ...cause].join(' ')}\n`;
 }
 
-function jsonOf(overview: ClusterOverview, route: Route): string {
+async function jsonOf(overview: ClusterOverview, route: Route): Promise<string> {
+  // Only the JSON has the repair steps, whose texts are large.
+  const { statusJson } = await import('../clusters/cluster-report.ts');
   const { servesWrites, alarms } = healthOf(overview);
   const members = overview.nodes.map((node) => memberJson(node, overview));
   return `${JSON.stringify({ ...statusJson(overview, route), servesWrites, alarms, members })}\n`;
@@ -94,7 +96,7 @@ function jsonOf(overview: ClusterOverview, route: Route): string {
 async function showOne(flags: StatusFlags, output: Output): Promise<number> {
   const { overview, route, hint } = await examine(flags, output);
   if (flags.json) {
-    output.out(jsonOf(overview, route));
+    output.out(await jsonOf(overview, route));
   } else {
     const problems = problemLines(overview).map((line) => `${line}\n`);
     const { sentence } = healthOf(overview);

@@ -1,6 +1,6 @@
 /** Reads the addresses of a command as etcdctl does: from --endpoints, else from ETCDCTL_ variables. */
 import { readAddress, readSocket, withTls } from '#contract/clusters/address.ts';
-import { discover, type LookUp } from '#remote/discovery.ts';
+import type { LookUp } from '#remote/discovery.ts';
 import { parseEndpoint } from '#remote/endpoint.ts';
 import { UsageError } from '../output/output.ts';
 import { booleanOf, type CredentialFlags } from './credentials.ts';
@@ -58,6 +58,7 @@ export async function addressesIn(
 ): Promise<string[]> {
   const text = env[variable] ?? '';
   if (variable === 'ETCDCTL_ENDPOINTS') return text.split(',').map(checked);
+  const { discover } = await import('#remote/discovery.ts');
   return discover(text, env.ETCDCTL_DISCOVERY_SRV_NAME || undefined, lookUp);
 }
 

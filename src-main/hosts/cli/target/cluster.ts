@@ -13,26 +13,22 @@ import { withDataFolder } from '../data-folder.ts';
 import { Deadline } from '../deadline.ts';
 import { explainDenial } from '../keys/denial-hint.ts';
 import { warnBeforeWrites } from '../keys/kubernetes-warning.ts';
-import { prepareStore } from '../keys/store-reads.ts';
 import type { Output } from '../output/output.ts';
 import { completeHint, dataDirFlag, suggest } from '../suggested-command.ts';
 import type { AddressFlags } from './address.ts';
 import { credentialRoute, tlsOf } from './credentials.ts';
 import { reportIdentity } from './identity-notices.ts';
 import type { LoginFlags } from './login.ts';
-import { addressList, describeOtherList, savedList } from './operation-lists.ts';
-import {
-  type OwnConnection,
-  type OwnConnectionOptions,
-  withOwnConnection,
-} from './own-connection.ts';
+import type { OwnConnection, OwnConnectionOptions } from './own-connection.ts';
 import { withPasswordPrompt } from './password-prompt.ts';
 import { type Route, routeArguments } from './route.ts';
 import { separateAccess } from './saved-access.ts';
 import { type AtAddresses, type AtSaved, type InDataFolder, selectCluster } from './selection.ts';
-import { waitForServer } from './server-start.ts';
-import { type SnapshotFlags, withSnapshot } from './snapshot.ts';
+import type { SnapshotFlags } from './snapshot.ts';
 import { type StoreFlags, storeAccess } from './store.ts';
+
+// A get or a put on a saved cluster needs only the static imports of this file.
+const operationLists = () => import('./operation-lists.ts');
 
 export interface ClusterFlags
   extends OwnConnectionOptions,
@@ -102,7 +98,10 @@ export async function withCluster<T>(
 ): Promise<T> {
   // Deprecation warnings about bundled packages are of no use to the user.
   process.noDeprecation = true;
-  if (given.snapshot !== undefined) return withSnapshot(given.snapshot, given, output, work);
+  if (given.snapshot !== undefined) {
+    const { withSnapshot } = await import('./snapshot.ts');
+    return withSnapshot(given.snapshot, given, output, work);
+  }
   return withPasswordPrompt(given, output, (flags) => connect(flags, output, work));
 }
 
@@ -196,12 +195,18 @@ async function onSaved<T>(
     skipsLoginTest: flags.skipsLoginTest,
     cluster: { ...cluster, endpoints },
   });
-  const otherList = () => describeOtherList(flags.dataDir ?? defaultDataDir(), id, access !== null);
+  const otherList = async () =>
+    (await operationLists()).describeOtherList(
+      flags.dataDir ?? defaultDataDir(),
+      id,
+      access !== null,
+    );
   const naming = { again, route, product, otherList };
   if (access !== null) {
     const findList = product
       ? undefined
-      : (dataDir: string) => savedList(dataDir, id, flags.operationId);
+      : async (dataDir: string) =>
+          (await operationLists()).savedList(dataDir, id, flags.operationId);
     return () => onOwnConnection({ access, protectedAs: cluster, findList }, naming, command);
   }
   // A command is the user's own retry, so it must not fail with a rejection that the open app got minutes ago.
@@ -224,16 +229,18 @@ function atAddresses<T>(
     ...credentialRoute(flags, given),
   };
   const again = routeArguments(route);
-  const findList = (dataDir: string) => addressList(dataDir, endpoints);
+  const findList = async (dataDir: string) =>
+    (await operationLists()).addressList(dataDir, endpoints);
   const connection = { access, protectedAs, findList };
   return onOwnConnection(connection, { again, route, byAddress: endpoints.join(',') }, command);
 }
 
-function onOwnConnection<T>(
+async function onOwnConnection<T>(
   connection: OwnConnection,
   naming: Omit<Target, 'client' | 'clusterId'>,
   command: Command<T>,
 ): Promise<T> {
+  const { withOwnConnection } = await import('./own-connection.ts');
   return withOwnConnection(connection, command.flags, (client, clusterId) =>
     workAndReport({ client, clusterId, ...naming }, command),
   );
@@ -244,6 +251,7 @@ async function dial<T>(
   { dialDeadlineMs }: Command<T>,
 ): Promise<void> {
   if (dialDeadlineMs === undefined || product !== undefined) return;
+  const { waitForServer } = await import('./server-start.ts');
   await waitForServer(client, clusterId, dialDeadlineMs);
 }
 
@@ -269,7 +277,7 @@ async function workAndReport<T>(target: Target, command: Command<T>): Promise<T>
   };
   try {
     await dial(target, command);
-    if (target.product) await prepareStore(target);
+    if (target.product) await (await import('../keys/store-reads.ts')).prepareStore(target);
     const result = await work({ ...target, deadlines: flags.deadlines });
     // A command may have taken the failed requests for a problem of the cluster.
     if (flags.commandTimeout !== undefined && !flags.runsUntilStopped)

@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { errorMessage, systemErrorCode } from '#base/errors.ts';
-import { MAX_PEM_CHARS, type PemInput } from '#contract/clusters/profiles.ts';
+import { MAX_PEM_CHARS } from '#contract/clusters/pem-limit.ts';
+import type { PemInput } from '#contract/clusters/profiles.ts';
 import { readStoreAddress, TOKEN_USER } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { UsageError } from '../output/output.ts';

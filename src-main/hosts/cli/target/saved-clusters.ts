@@ -4,11 +4,9 @@ import { shownName } from '#common/escapes.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { hostAndPort, parseEndpoint } from '#remote/endpoint.ts';
-import { probePort } from '#supervisor/ports/ports.ts';
 import type { ContractClient } from '../../control/client.ts';
-import { title } from '../clusters/cluster-report.ts';
 import { currentOverview, runningEndpoints } from '../clusters/cluster-state.ts';
-import { findCluster, requireLocal, sharedNameWarning } from '../clusters/find-cluster.ts';
+import { findCluster, requireLocal, sharedNameWarning, title } from '../clusters/find-cluster.ts';
 import { type Output, UsageError } from '../output/output.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
 import type { Addresses } from './address.ts';
@@ -120,6 +118,7 @@ export function requireMatch(cluster: ClusterSummary, match: AddressMatch | null
 async function directEndpoints(cluster: ClusterSummary, client: ContractClient): Promise<string[]> {
   if (!can(cluster, 'processes')) return cluster.via === undefined ? cluster.endpoints : [];
   const running = runningEndpoints(await currentOverview(client, cluster.id));
+  const { probePort } = await import('#supervisor/ports/ports.ts');
   const own: string[] = [];
   for (const url of cluster.endpoints) {
     const { port } = hostAndPort(url);

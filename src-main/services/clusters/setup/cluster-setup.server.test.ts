@@ -91,7 +91,8 @@ it('disarms NOSPACE at a later start if the first one cannot check it', inFull, 
   await client.call('clusters.stop', { clusterId });
   await client.call('clusters.configure', { clusterId, quotaBytes: 4 * 1024 ** 3 });
 
-  vi.spyOn(cluster.storage, 'disarm').mockRejectedValueOnce(new Error('timed out'));
+  const { storage } = await cluster.equipped();
+  vi.spyOn(storage, 'disarm').mockRejectedValueOnce(new Error('timed out'));
   expect(await client.call('clusters.start', { clusterId })).toEqual({
     fullAlarm: { state: 'unknown', cause: 'timed out' },
   });

@@ -211,7 +211,7 @@ export class ClusterSetup {
     change: (definition: ClusterDefinition) => Promise<ClusterDefinition>,
     undo?: () => Promise<void>,
   ): Promise<void> {
-    await cluster.members.idle;
+    await cluster.membersIdle();
     const supervisor = cluster.requireSupervisor();
     const { definition: before, clusterDir } = supervisor;
     const { signal } = this.#site;

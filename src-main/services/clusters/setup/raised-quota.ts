@@ -44,7 +44,8 @@ async function disarm(cluster: Cluster): Promise<{ alarm?: FullAlarm; mayRetry?:
   try {
     await cluster.monitor.until(hasSettled, SERVED_WITHIN_MS);
     const request = { clusterId: cluster.id, type: 'NOSPACE', requiresAll: true } as const;
-    const { disarmed } = await cluster.storage.disarm(request);
+    const { storage } = await cluster.equipped();
+    const { disarmed } = await storage.disarm(request);
     return disarmed?.length ? { alarm: { state: 'disarmed' } } : {};
   } catch (error) {
     const code: unknown = error instanceof CodedError ? error.code : undefined;

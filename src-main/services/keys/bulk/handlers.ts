@@ -1,8 +1,8 @@
 import { maskedSummaryOf } from '#common/values/summary-sizes.ts';
 import type { IfExpensive } from '#contract/history/replay.ts';
-import type { KEY_BULK_CALLS, KEY_BULK_STREAMS } from '#contract/keys/bulk.ts';
-import type { KEY_OPERATION_CALLS, KEY_OPERATION_STREAMS } from '#contract/keys/operations.ts';
-import type { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '#contract/keys/transfer.ts';
+import { KEY_BULK_CALLS, KEY_BULK_STREAMS } from '#contract/keys/bulk.ts';
+import { KEY_OPERATION_CALLS, KEY_OPERATION_STREAMS } from '#contract/keys/operations.ts';
+import { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '#contract/keys/transfer.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../../session/feature-handlers.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { type OpenCopy, type ReplayPolicy, replayPolicy } from '../revisions/replay-policy.ts';
@@ -10,12 +10,14 @@ import type { KeySource } from '../stale-reads.ts';
 import type { BulkOperations } from './bulk-operations.ts';
 import { openExport, sizeOfExport } from './key-export.ts';
 
-type Names = keyof (typeof KEY_BULK_CALLS &
-  typeof KEY_BULK_STREAMS &
-  typeof KEY_OPERATION_CALLS &
-  typeof KEY_OPERATION_STREAMS &
-  typeof KEY_TRANSFER_CALLS &
-  typeof KEY_TRANSFER_STREAMS);
+const DECLARED = {
+  ...KEY_BULK_CALLS,
+  ...KEY_BULK_STREAMS,
+  ...KEY_OPERATION_CALLS,
+  ...KEY_OPERATION_STREAMS,
+  ...KEY_TRANSFER_CALLS,
+  ...KEY_TRANSFER_STREAMS,
+};
 
 export function bulkHandlers(
   cluster: ClusterLookup<{
@@ -24,7 +26,7 @@ export function bulkHandlers(
     storage: { openCopy: OpenCopy };
   }>,
   connection: ClusterLookup<KeySource & { values: ValueDecoder }>,
-): FeatureHandlers<Names> {
+): FeatureHandlers<keyof typeof DECLARED> {
   const undoPolicy = (input: {
     clusterId: string;
     id: string;
@@ -34,6 +36,7 @@ export function bulkHandlers(
     return replayPolicy(input, bulk.downloads.track(input.id, storage));
   };
   return {
+    declared: DECLARED,
     calls: {
       'keys.importOpen': (input, { sessionEnded }) => ({
         id: cluster(input).bulk.imports.open(input, sessionEnded),

@@ -1,3 +1,4 @@
+import { SCENARIO_CALLS, SCENARIO_STREAMS } from '#contract/raft/scenarios.ts';
 import type { ClusterLookup, FeatureHandlers } from '../../session/feature-handlers.ts';
 import type { ScenarioService } from './service.ts';
 import type { ScenarioCluster } from './stage.ts';
@@ -7,6 +8,7 @@ export function scenarioHandlers(
   cluster: ClusterLookup<ScenarioCluster>,
 ): FeatureHandlers<`scenarios.${string}`> {
   return {
+    declared: { ...SCENARIO_CALLS, ...SCENARIO_STREAMS },
     calls: {
       'scenarios.list': () => scenarios.list(),
       'scenarios.next': async (input) => {

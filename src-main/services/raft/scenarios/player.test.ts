@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import type { RaftView } from '#contract/raft/raft.ts';
 import type { ScenarioProgress } from '#contract/raft/scenarios.ts';
-import type { Cluster } from '../../clusters/cluster.ts';
+import type { EquippedCluster } from '../../clusters/cluster.ts';
 import type { StreamSink } from '../../session/stream.ts';
 import { ScenarioPlayer } from './player.ts';
 
@@ -38,7 +38,7 @@ async function play(names: string[] | null) {
         return { dispose() {} };
       },
     },
-  } as unknown as Cluster;
+  } as unknown as EquippedCluster;
   let nowMs = 0;
   const clock = {
     nowMs: () => nowMs,

@@ -3,7 +3,7 @@ import { errorMessage } from '#base/errors.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import { experimentsMessage } from '#messages/experiments.ts';
 import type { StatusResponse } from '#proto/etcd/rpc.ts';
-import type { Cluster } from '../../clusters/cluster.ts';
+import type { Cluster, EquippedCluster } from '../../clusters/cluster.ts';
 import { failure } from '../../shared/errors.ts';
 import type { ExperimentRun } from './experiment-run.ts';
 import type { ClusterSpec, TemporaryClusters } from './temporary-clusters.ts';
@@ -21,7 +21,7 @@ const NO_LINK_FAULT = { cutOutgoing: false, cutIncoming: false, delayMs: 0, loss
 type NodeFaults = CallParsed<'faults.set'>['nodes'][number];
 
 export class OwnCluster {
-  readonly cluster: Cluster;
+  readonly cluster: EquippedCluster;
   readonly names: readonly string[];
   /** The leader at the time the cluster became ready. */
   readonly leader: string;
@@ -33,7 +33,7 @@ export class OwnCluster {
   private constructor(
     experiment: ExperimentRun,
     others: TemporaryClusters,
-    found: { cluster: Cluster; names: string[]; leader: string; label: string | null },
+    found: { cluster: EquippedCluster; names: string[]; leader: string; label: string | null },
   ) {
     this.#experiment = experiment;
     this.#others = others;
@@ -68,7 +68,12 @@ export class OwnCluster {
     await experiment.until(ready, START_MS);
     const { nodes, leader } = cluster.monitor.overview();
     const names = nodes.map(({ name }) => name);
-    return new OwnCluster(experiment, others, { cluster, names, leader: leader ?? '', label });
+    return new OwnCluster(experiment, others, {
+      cluster: await cluster.equipped(),
+      names,
+      leader: leader ?? '',
+      label,
+    });
   }
 
   /** Starts a second cluster, which is removed together with this one. */

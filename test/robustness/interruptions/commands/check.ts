@@ -167,7 +167,7 @@ class RoundCheck {
     if (
       this.#round.victim === 'app' &&
       needsApp &&
-      names((await readAddress(this.#stage.app.dataDir))?.pid)
+      names(readAddress(this.#stage.app.dataDir)?.pid)
     ) {
       return !hasLimit || command.stderr.includes(`within ${LIMIT_SECONDS} s`);
     }

@@ -106,7 +106,7 @@ export class AppProcess {
     const address = await until('the app listens', async () => {
       if (!serving.isRunning && this.#commands.size === 0) throw new Error(serving.stderr);
       if (!serving.isRunning) serving = this.#spawn();
-      const found = await readAddress(this.dataDir);
+      const found = readAddress(this.dataDir);
       return found !== null && found.pid === serving.process.pid && found;
     });
     this.#serving = serving;

@@ -17,6 +17,9 @@ import {
 } from './output/output.ts';
 import { buildProgram } from './program.ts';
 
+/** A command that runs longer, such as a watch, may outlive an upgrade. */
+const LOAD_ALL_AFTER_MS = 10_000;
+
 /** Runs one command line, given without the program name. Resolves with the exit code and never throws. */
 export async function run(given: string[], plain: Output = processOutput()): Promise<number> {
   restoreNodeVariables(process);
@@ -38,6 +41,7 @@ async function runCommand(args: string[], check: LostOutputCheck): Promise<numbe
     }
     // These two pass every signal on to their program.
     if (args[0] !== 'run' && args[0] !== 'exec') supportNohup();
+    using _loading = setTimeout(loadRest, LOAD_ALL_AFTER_MS).unref();
     let exitCode = EXIT_OK;
     const marked = markable(output);
     const program = buildProgram(args, marked.output, (code) => {
@@ -56,4 +60,11 @@ async function runCommand(args: string[], check: LostOutputCheck): Promise<numbe
     printError(output, error);
     return error instanceof UsageError ? EXIT_USAGE : EXIT_FAILURE;
   }
+}
+
+function loadRest(): void {
+  import('#base/load-all-code.ts').then(
+    ({ loadAllCode }) => loadAllCode(),
+    () => {},
+  );
 }

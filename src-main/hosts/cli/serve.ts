@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { loadAllCode } from '#base/load-all-code.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { BrowserHost } from '../browser/main.ts';
 import { openUrl } from '../browser/open-url.ts';
@@ -35,6 +36,7 @@ export async function runServe(options: ServeOptions, output: Output): Promise<n
       throw error;
     });
     output.err('Press Ctrl-C to stop.\n');
+    void loadAllCode();
     await shutdown.requested;
     const closed = host.close((result) => warnOfUntold(result, output)).then(() => true);
     const isClosed = await Promise.race([closed, shutdown.forced.then(() => false)]);

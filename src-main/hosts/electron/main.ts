@@ -12,6 +12,7 @@ import {
   type WebContents,
 } from 'electron';
 import { errorMessage } from '#base/errors.ts';
+import { loadAllCode } from '#base/load-all-code.ts';
 import { packageRoot } from '#services/app/package-root.ts';
 import { prepareDataDir } from '#supervisor/data-dir.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
@@ -146,6 +147,7 @@ async function run(): Promise<void> {
   });
   showAsked(process.argv);
   followMenus(raftdeck, window, recents, iconPath);
+  void loadAllCode();
 }
 
 /** Each data folder holds its own Chromium profile. Returns false if another instance uses it. */

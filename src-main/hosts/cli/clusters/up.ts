@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { CodedError } from '#base/errors.ts';
 import { isLeaseExpiryPaused, leasePauseFile } from '#base/lease-pause.ts';
+import { loadAllCode } from '#base/load-all-code.ts';
 import { parseDatabaseUrl } from '#common/clusters/database-url.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { deleteTrials } from '#services/clusters/setup/trial-node.ts';
@@ -133,6 +134,7 @@ async function superviseUntilStopped(
           ? `${JSON.stringify({ ...started, certificates, ...clientHostJson(exposure) })}\n`
           : readyText(supervisor, overview, tookMs, options.throwAway === true),
       );
+      void loadAllCode();
       await Promise.race([shutdown.requested, supervisor.waitFor(failIfAllCrashed)]);
     }
   } catch (error) {

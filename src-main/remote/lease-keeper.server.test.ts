@@ -32,7 +32,7 @@ async function start() {
 }
 
 describe.skipIf(!hasEtcd)('LeaseKeeper with a real etcd', () => {
-  it('keeps a lease alive beyond its TTL until it is removed', async () => {
+  it('keeps a lease alive beyond its TTL until it is removed', inFull, async () => {
     const { keeper, grant, ttl } = await start();
     const [keptAlive, left] = [await grant(2), await grant(2)];
     keeper.add(keptAlive);

@@ -1,3 +1,4 @@
+// @module-tag full
 import { afterEach, describe, expect, it } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { expectToCross } from '#base/testing/thresholds.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Runs the copied connection snippets against a real etcd with TLS and authentication. */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -1,10 +1,12 @@
+// @module-tag full
 /** Tests the five injectable failures with a third-party client. */
 import { Etcd3 } from 'etcd3';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Cluster } from '#hosts/testing/api.d.ts';
 import { startCluster } from '#hosts/testing/index.ts';
-import { inFull } from '../support/full.ts';
 import { SCENARIOS } from './failure-clients.ts';
+
+const TIMES = 10;
 
 let cluster: Cluster;
 const clients: Etcd3[] = [];
@@ -32,13 +34,10 @@ beforeAll(async () => {
 afterEach(reset);
 afterAll(() => cluster.stop());
 
-describe.each([
-  [1, {}],
-  [10, inFull],
-])('client failures, run %i times', (times, options) => {
+describe(`client failures, run ${TIMES} times`, () => {
   for (const [failure, { run, correct, naive }] of Object.entries(SCENARIOS)) {
-    it(`${failure}: a correct client survives, and a naive one fails`, options, async () => {
-      for (let i = 0; i < times; i++) {
+    it(`${failure}: a correct client survives, and a naive one fails`, async () => {
+      for (let i = 0; i < TIMES; i++) {
         expect(await run({ cluster, connect, isCorrect: true })).toEqual(correct);
         await reset();
         expect(await run({ cluster, connect, isCorrect: false })).toEqual(naive);

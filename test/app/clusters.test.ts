@@ -200,21 +200,25 @@ describe('raftdeck clusters, while no app runs', () => {
     },
   );
 
-  it('does not kill a node of a guarded cluster unless --confirm gives its name', async () => {
-    const dir = await tempDir();
-    const made = await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
-    const marks = JSON.stringify({ schemaVersion: 1, clusterIds: ['dev'] });
-    await writeFile(join(dir, 'guarded.json'), marks);
-    const refused = await run(dir, 'nodes', 'kill', 'dev', 'n1');
-    expect(refused).toMatchObject({ code: 1, stdout: '' });
-    expect(refused.stderr).toContain('dev requires its name as confirmation');
-    expect(refused.stderr).toContain('hint: to confirm, add --confirm');
-    expect(await alive(made)).toEqual([true]);
-    await json(dir, 'nodes', 'kill', 'dev', 'n1', '--confirm', 'dev');
-    expect(await alive(made)).toEqual([false]);
-  });
+  it(
+    'does not kill a node of a guarded cluster unless --confirm gives its name',
+    inFull,
+    async () => {
+      const dir = await tempDir();
+      const made = await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
+      const marks = JSON.stringify({ schemaVersion: 1, clusterIds: ['dev'] });
+      await writeFile(join(dir, 'guarded.json'), marks);
+      const refused = await run(dir, 'nodes', 'kill', 'dev', 'n1');
+      expect(refused).toMatchObject({ code: 1, stdout: '' });
+      expect(refused.stderr).toContain('dev requires its name as confirmation');
+      expect(refused.stderr).toContain('hint: to confirm, add --confirm');
+      expect(await alive(made)).toEqual([true]);
+      await json(dir, 'nodes', 'kill', 'dev', 'n1', '--confirm', 'dev');
+      expect(await alive(made)).toEqual([false]);
+    },
+  );
 
-  it('describes the effect of a removal, and performs it only with --yes', async () => {
+  it('describes the effect of a removal, and performs it only with --yes', inFull, async () => {
     const dir = await tempDir();
     const made = await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
     const asked = await run(dir, 'clusters', 'remove', 'dev');
@@ -232,7 +236,7 @@ describe('raftdeck clusters, while no app runs', () => {
 });
 
 describe('raftdeck clusters, while the app runs', () => {
-  it('delegates commands to the running app, which adopts existing nodes', async () => {
+  it('delegates commands to the running app, which adopts existing nodes', inFull, async () => {
     const dir = await tempDir();
     await json(dir, 'clusters', 'create', 'dev', '--nodes', '1');
     const before = await json(dir, 'clusters', 'status', 'dev');
@@ -279,7 +283,7 @@ describe('invalid arguments', () => {
     expect(stderr).toContain(`hint: ${hint}`);
   });
 
-  it('an ambiguous cluster name is rejected with the matching ids', async () => {
+  it('an ambiguous cluster name is rejected with the matching ids', inFull, async () => {
     const dir = await tempDir();
     for (const _ of [1, 2]) {
       await run(dir, 'clusters', 'create', 'My test', '--nodes', '1', '--no-start');

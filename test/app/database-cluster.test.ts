@@ -1,3 +1,4 @@
+// @module-tag full
 /** Tests local clusters whose nodes store their keys in PostgreSQL. */
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,6 @@ import { freeBasePort } from '#base/testing/free-ports.ts';
 import { type App, createApp } from '#services/app/app.ts';
 import { bytes, TestClient, text } from '#services/testing/client.ts';
 import { builtNodes } from '../support/built-nodes.ts';
-import { inFull } from '../support/full.ts';
 import { hasPostgres, sharedPostgres, type TestPostgres } from '../support/postgres.ts';
 import { post } from './gateway-calls.ts';
 import { requireBuild } from './raftdeck.ts';
@@ -66,7 +66,7 @@ async function written(): Promise<string> {
 }
 
 describe.skipIf(!hasPostgres)('a cluster on a database', () => {
-  it('keeps a lease while expiry is paused', inFull, async () => {
+  it('keeps a lease while expiry is paused', async () => {
     const { id: clusterId, endpoints } = await create(postgres.guardedDatabase(PASSWORD));
     const node = { endpoint: endpoints[0] as string };
     const left = async () => (await post(node, 'lease/timetolive', { ID: 7 })).TTL;
@@ -113,28 +113,24 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     expect(await client.call('clusters.list', {})).toEqual([]);
   });
 
-  it(
-    'switches to another database, and keeps the old one if the new URL does not work',
-    inFull,
-    async () => {
-      const first = postgres.guardedDatabase(PASSWORD);
-      const { id } = await create(first, 3);
-      await put(id, 'first');
-      const whole = () =>
-        client.overviewWhere(id, ({ cluster }) => cluster.upCount === 3, 'three nodes respond');
-      const pids = async () => (await whole()).nodes.map(({ process }) => process?.pid);
-      const before = await pids();
-      const change = (url: string) => client.call('clusters.setDatabase', { clusterId: id, url });
-      const wrong = change(first.replace(/:[^:@]*@/, ':wrong@'));
-      await expect(wrong).rejects.toMatchObject({ code: 'FailedPrecondition' });
-      expect(await readValue(id)).toBe('first');
-      // Only the node that tried the new URL was restarted.
-      expect((await pids()).slice(1)).toEqual(before.slice(1));
-      await change(postgres.database());
-      await whole();
-      for (let i = 0; i < 3; i++) expect(await readValue(id)).toBe('');
-    },
-  );
+  it('switches to another database, and keeps the old one if the new URL does not work', async () => {
+    const first = postgres.guardedDatabase(PASSWORD);
+    const { id } = await create(first, 3);
+    await put(id, 'first');
+    const whole = () =>
+      client.overviewWhere(id, ({ cluster }) => cluster.upCount === 3, 'three nodes respond');
+    const pids = async () => (await whole()).nodes.map(({ process }) => process?.pid);
+    const before = await pids();
+    const change = (url: string) => client.call('clusters.setDatabase', { clusterId: id, url });
+    const wrong = change(first.replace(/:[^:@]*@/, ':wrong@'));
+    await expect(wrong).rejects.toMatchObject({ code: 'FailedPrecondition' });
+    expect(await readValue(id)).toBe('first');
+    // Only the node that tried the new URL was restarted.
+    expect((await pids()).slice(1)).toEqual(before.slice(1));
+    await change(postgres.database());
+    await whole();
+    for (let i = 0; i < 3; i++) expect(await readValue(id)).toBe('');
+  });
 
   it('starts once the password of its database is unlocked', async () => {
     const passphrase = 'a long passphrase';
@@ -167,7 +163,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     }
   });
 
-  it('adds and removes nodes, but does not remove the last one', inFull, async () => {
+  it('adds and removes nodes, but does not remove the last one', async () => {
     const { id } = await create(postgres.database());
     await put(id, 'one');
     const added = await client.call('members.add', { clusterId: id, insist: false });
@@ -187,7 +183,7 @@ describe.skipIf(!hasPostgres)('a cluster on a database', () => {
     });
   });
 
-  it('supports TLS and access control, but not cloning', inFull, async () => {
+  it('supports TLS and access control, but not cloning', async () => {
     const { id } = await create(postgres.database());
     const secured = await client.call('clusters.secure', { clusterId: id }, 'shop');
     expect(secured.endpoints[0]).toMatch(/^https:/);

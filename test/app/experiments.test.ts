@@ -1,3 +1,4 @@
+// @module-tag full
 /** Runs the comparison's experiments on the bundled node, including the one that needs it. */
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -21,7 +22,6 @@ import { bytes, TestClient } from '#services/testing/client.ts';
 import { ChildProcessLauncher, type Launcher } from '#supervisor/launcher.ts';
 import { appBasePort } from '#supervisor/ports/ports.ts';
 import { builtNodes } from '../support/built-nodes.ts';
-import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.ts';
 import { requireBuild, tempDir } from './raftdeck.ts';
 
@@ -45,9 +45,6 @@ const checks = (items: readonly ExperimentItem[]) =>
     item.kind === 'check' ? [[`${item.text.en} ${JSON.stringify(item.params)}`, item.held]] : [],
   );
 
-/** Experiments with their own three-node cluster start slowly. These two cover all features of such a cluster. */
-const OFTEN = ['quorum-reads', 'restore'];
-const EXPENSIVE = EXPERIMENT_IDS.filter((id) => experimentOf(id)?.own?.nodes === 3);
 /** Each experiment times its own nodes, so more concurrency would distort the results through CPU contention. */
 vi.setConfig({ maxConcurrency: 2 });
 /** The app cancels an experiment that times out, reports that, and deletes its cluster. */
@@ -73,8 +70,7 @@ describe('experiments on the bundled node', () => {
   });
 
   for (const experiment of EXPERIMENT_IDS) {
-    const isLeft = EXPENSIVE.includes(experiment) && !OFTEN.includes(experiment);
-    it.concurrent(`${experiment} holds`, isLeft ? { ...inFull } : {}, async ({ skip }) => {
+    it.concurrent(`${experiment} holds`, async ({ skip }) => {
       const needsEtcd = experimentOf(experiment)?.own?.engine === 'etcd';
       skip(needsEtcd && !has('etcd'), 'etcd was not found');
       const items = await run(experiment);
@@ -87,7 +83,7 @@ describe('experiments on the bundled node', () => {
     });
   }
 
-  it('wait for a member that responds late', inFull, async () => {
+  it('wait for a member that responds late', async () => {
     const stream = client.open('storeComparison.runExperiment', { experiment: 'pre-vote' });
     const isWaiting = () => stream.items.some(({ kind }) => kind === 'say') || undefined;
     await until('a member is cut off', isWaiting, END_MS);
@@ -150,7 +146,7 @@ function expectCutOff(items: readonly ExperimentItem[]): void {
   expect(items.at(-2)).toMatchObject({ kind: 'cleanup', cluster: 'notes-experiment' });
 }
 
-it('an experiment waits for nodes that start slowly', inFull, async () => {
+it('an experiment waits for nodes that start slowly', async () => {
   const late = join(import.meta.dirname, 'late-node.mjs');
   const slowly: Launcher = {
     launch: (spec) =>

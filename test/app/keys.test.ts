@@ -1,3 +1,4 @@
+// @module-tag full
 /** Runs `raftdeck keys` as a real process against the app's clusters. */
 import { execFile } from 'node:child_process';
 import { readdir, writeFile } from 'node:fs/promises';
@@ -7,7 +8,6 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { passes, until } from '#base/testing/wait.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember } from '../support/cluster.ts';
-import { inFull } from '../support/full.ts';
 import { BIN, type Exit, type Raftdeck, raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 beforeAll(requireBuild);
@@ -60,7 +60,7 @@ it('selects a cluster by id, by address or as the only one, and respects guarded
   expect((await run(['keys', 'list'])).stderr).toContain('raftdeck clusters start dev');
 });
 
-describe('concurrent keys commands', inFull, () => {
+describe('concurrent keys commands', () => {
   it('all succeed, whether or not the app is open', async () => {
     const { dir, run } = await terminal();
     await withCluster({ run });
@@ -80,7 +80,7 @@ describe('concurrent keys commands', inFull, () => {
   });
 });
 
-it('keys commands can be piped into each other while no app is open', inFull, async () => {
+it('keys commands can be piped into each other while no app is open', async () => {
   const { dir, run } = await terminal();
   await withCluster({ run });
   // The output exceeds the pipe buffer.
@@ -96,7 +96,7 @@ it('keys commands can be piped into each other while no app is open', inFull, as
   expect(stdout).toBe(`${'x'.repeat(1_000)}\n`.repeat(11));
 });
 
-describe('a bulk operation', inFull, () => {
+describe('a bulk operation', () => {
   it('is cancelled by Ctrl-C or from another shell, and resumes', async () => {
     const etcd = await startMember(ANY_ENGINE);
     onTestFinished(() => etcd.dispose());

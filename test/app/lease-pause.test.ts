@@ -1,10 +1,10 @@
+// @module-tag full
 /** Pausing lease expiry, in saved clusters, test clusters and `raftdeck up`, and test clusters in the app's list. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startCluster } from '#hosts/testing/index.ts';
-import { inFull } from '../support/full.ts';
 import { post, put } from './gateway-calls.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
@@ -59,7 +59,7 @@ it('a test cluster is listed while it runs, and keeps a lease until expiry is re
   expect(await json('clusters', 'list')).toEqual([]);
 });
 
-it('a simple token does not expire during a pause', inFull, async () => {
+it('a simple token does not expire during a pause', async () => {
   const flags = ['--auth-token-ttl=1', '--bcrypt-cost=4'];
   const cluster = await startCluster({ flags, pauseLeaseExpiry: true });
   onTestFinished(() => cluster.stop());
@@ -74,7 +74,7 @@ it('a simple token does not expire during a pause', inFull, async () => {
   expect([token === '', message]).toEqual([false, undefined]);
 });
 
-it('a JWT and a v2 key outlast a pause, and then expire', inFull, async () => {
+it('a JWT and a v2 key outlast a pause, and then expire', async () => {
   const dataDir = await tempDir();
   const json = commandsIn(dataDir);
   const secret = join(await tempDir(), 'jwt.key');
@@ -108,41 +108,37 @@ it('a JWT and a v2 key outlast a pause, and then expire', inFull, async () => {
   await expect.poll(tokenError).toBe('etcdserver: invalid auth token');
 });
 
-it(
-  'raftdeck up has the pause and the faults, also after its folder was listed',
-  inFull,
-  async () => {
-    const dataDir = await tempDir();
-    const env = { RAFTDECK_DATA_DIR: dataDir };
-    const json = commandsIn(dataDir);
-    const inUp = ['--data-dir', join(dataDir, 'up')];
-    expect(await json('clusters', 'list', ...inUp)).toEqual([]);
-    const other = await raftdeck(['connections', 'list', ...inUp], env).exit;
-    expect(other.stderr).toContain('"raftdeck up"');
+it('raftdeck up has the pause and the faults, also after its folder was listed', async () => {
+  const dataDir = await tempDir();
+  const env = { RAFTDECK_DATA_DIR: dataDir };
+  const json = commandsIn(dataDir);
+  const inUp = ['--data-dir', join(dataDir, 'up')];
+  expect(await json('clusters', 'list', ...inUp)).toEqual([]);
+  const other = await raftdeck(['connections', 'list', ...inUp], env).exit;
+  expect(other.stderr).toContain('"raftdeck up"');
 
-    const up = raftdeck(['up', '--json', '--pause-lease-expiry'], env);
-    const { endpoints } = JSON.parse(await up.firstLine());
-    const [endpoint] = endpoints;
-    await lock(endpoint);
-    expect(await json('fault', 'lost-response', ...inUp)).toMatchObject({ count: 1 });
-    expect((await put({ endpoint }, 'key', 'value')).message).toContain('connection lost');
-    const { leader } = await json('fault', 'leader-dies', 'up');
-    expect(leader).toMatch(/^n\d$/);
-    await json('fault', 'heal', 'up');
-    await sleep(BEYOND_TTL_MS);
-    expect(await Promise.all(endpoints.map(locks))).toEqual([1, 1, 1]);
+  const up = raftdeck(['up', '--json', '--pause-lease-expiry'], env);
+  const { endpoints } = JSON.parse(await up.firstLine());
+  const [endpoint] = endpoints;
+  await lock(endpoint);
+  expect(await json('fault', 'lost-response', ...inUp)).toMatchObject({ count: 1 });
+  expect((await put({ endpoint }, 'key', 'value')).message).toContain('connection lost');
+  const { leader } = await json('fault', 'leader-dies', 'up');
+  expect(leader).toMatch(/^n\d$/);
+  await json('fault', 'heal', 'up');
+  await sleep(BEYOND_TTL_MS);
+  expect(await Promise.all(endpoints.map(locks))).toEqual([1, 1, 1]);
 
-    const [, printed = ''] = /run: .*?bin\/raftdeck (.*)/.exec(up.stderr()) ?? [];
-    expect(await json(...printed.split(' '))).toEqual({ id: 'up', isLeaseExpiryPaused: false });
-    await expect.poll(() => locks(endpoint)).toBe(0);
-    up.process.kill('SIGTERM');
-    expect((await up.exit).code).toBe(0);
-    const stopped = await raftdeck(['fault', 'heal', 'up'], env).exit;
-    expect(stopped.stderr).toContain('raftdeck up is not running');
-  },
-);
+  const [, printed = ''] = /run: .*?bin\/raftdeck (.*)/.exec(up.stderr()) ?? [];
+  expect(await json(...printed.split(' '))).toEqual({ id: 'up', isLeaseExpiryPaused: false });
+  await expect.poll(() => locks(endpoint)).toBe(0);
+  up.process.kill('SIGTERM');
+  expect((await up.exit).code).toBe(0);
+  const stopped = await raftdeck(['fault', 'heal', 'up'], env).exit;
+  expect(stopped.stderr).toContain('raftdeck up is not running');
+});
 
-it('a pause in a saved cluster survives a new leader and a restart', inFull, async () => {
+it('a pause in a saved cluster survives a new leader and a restart', async () => {
   const json = commandsIn(await tempDir());
   const { endpoints } = await json('clusters', 'create', 'dev');
   await json('clusters', 'pause-leases', 'dev');

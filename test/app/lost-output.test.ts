@@ -1,3 +1,4 @@
+// @module-tag full
 /** Every command fails if its output cannot be written. Only a closed pipe is not a failure. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,7 +16,6 @@ import { buildProgram } from '#hosts/cli/program.ts';
 import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { type RunningApp, runningApp } from '#hosts/cli/testing/running-app.ts';
 import { appEnv, removeDir, startMember, type TestMember, tempDir } from '../support/cluster.ts';
-import { inFull } from '../support/full.ts';
 import { BIN, nodePids, requireBuild } from './raftdeck.ts';
 
 const FAILURE = /raftdeck: cannot write to standard output: .+\nhint: .+\n/g;
@@ -234,11 +234,9 @@ describe('with an output that cannot be written', () => {
   const inDataFolder = ['--data-dir', dataDir];
   it('each command on keys fails', () => expectAllToFail(ON_KEYS, onFirst));
   it('each command on connections fails', () => expectAllToFail(ON_DATA_FOLDER, inDataFolder));
-  it('each command on local clusters fails', inFull, () =>
-    expectAllToFail(ON_CLUSTERS, inDataFolder),
-  );
+  it('each command on local clusters fails', () => expectAllToFail(ON_CLUSTERS, inDataFolder));
 
-  it('keys cancel and keys resume fail', inFull, async () => {
+  it('keys cancel and keys resume fail', async () => {
     const lines = Array.from({ length: 3_000 }, (_, i) => `{"key":"/many/${i}","value":""}\n`);
     writeFileSync(join(dir, 'many.jsonl'), lines.join(''));
     await runInProcess(['keys', 'import', join(dir, 'many.jsonl'), ...onFirst]);
@@ -293,7 +291,7 @@ describe.skipIf(process.platform === 'win32')('a process', () => {
   /** The limit is one block of 512 or 1,024 bytes, which the only write of these commands exceeds. */
   const LIMITED = 'ulimit -f 1; exec "$@"';
 
-  describe('with an output that cannot be written', inFull, () => {
+  describe('with an output that cannot be written', () => {
     it.each(AS_PROCESS)('%s %s fails', async (command, args, hint) => {
       const result = await inShell('exec "$@"', await argumentsOf(command, args), full);
       expect(result.stderr).toContain('cannot write to standard output');
@@ -319,14 +317,14 @@ describe.skipIf(process.platform === 'win32')('a process', () => {
     expect(statSync(file).size).toBeGreaterThan(0);
   });
 
-  it('removes a file of -o that does not fit', inFull, async () => {
+  it('removes a file of -o that does not fit', async () => {
     const file = join(dir, 'partial.jsonl');
     const result = await inShell(LIMITED, ['keys', 'export', '-o', file, ...onFirst]);
     expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('free some space') });
     expect(existsSync(file)).toBe(false);
   });
 
-  it('fails if a warning cannot be written', inFull, async () => {
+  it('fails if a warning cannot be written', async () => {
     const args = ['keys', 'export', '/app/a', '/missing', ...onFirst];
     expect((await inShell('exec "$@" 2>&1 >/dev/null', args, full)).code).toBe(1);
     expect((await inShell('exec "$@" 2>&1 >/dev/null', args)).code).toBe(0);

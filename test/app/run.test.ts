@@ -195,7 +195,7 @@ describe('raftdeck run', () => {
 });
 
 describe('raftdeck fault', () => {
-  it.runIf(has('etcdctl'))('acts on the cluster of the enclosing run', async () => {
+  it.runIf(has('etcdctl'))('acts on the cluster of the enclosing run', inFull, async () => {
     const script = `"$0" "$1" fault lost-response --json; etcdctl put a b || etcdctl get a
       "$0" "$1" fault watch-compacted`;
     const run = raftdeck(['run', 'sh', '-c', script, process.execPath, BIN]);

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Each certificate is verified against the name or address that the user gave for its server. */
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Projects that share a machine: killed temporary clusters, and colliding peer ports. */
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -8,7 +9,6 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { TEMPORARY_MODE } from '#base/temporary-node.ts';
 import { until } from '#base/testing/wait.ts';
 import { enableAuth, etcdctl } from '#remote/testing/etcdctl.ts';
-import { inFull } from '#test/support/full.ts';
 import { findProgram } from '#test/support/programs/find.ts';
 import { nodePids, type Raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 import { workspace } from './reset/workspace.ts';
@@ -63,7 +63,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       await untilNothingIn(TMPDIR);
     });
 
-    it('leave nothing if up --throw-away is killed while it starts', inFull, async () => {
+    it('leave nothing if up --throw-away is killed while it starts', async () => {
       const [{ start }, TMPDIR] = [await workspace(), await tempDir()];
       for (const flag of ['.trial-node-', '--cert-file']) {
         const up = start(`up --throw-away --tls --seed keys.json --engine ${engine}`, { TMPDIR });
@@ -73,28 +73,23 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       }
     });
 
-    it.each([1, 3])(
-      'keep their client ports if one of %i loses its peer port',
-      inFull,
-      async (count) => {
-        const { folder, port, ok, mode } = await workspace();
-        await ok(
-          `clusters create shop --nodes ${count} --port ${port} --seed keys.json --engine ${engine}`,
-        );
-        await ok('clusters stop shop');
-        await occupy(peerPortsIn(folder).slice(0, 1));
-        const { stdout, stderr } = await ok('clusters start shop --other-ports --json');
-        expect(stderr).toBe('');
-        const status = JSON.parse(stdout);
-        expect(status).toMatchObject({ health: 'healthy', nodeCount: count });
-        expect(status.endpoints[0]).toBe(`http://127.0.0.1:${port}`);
-        expect(await mode()).toBe('seeded');
-      },
-    );
+    it.each([1, 3])('keep their client ports if one of %i loses its peer port', async (count) => {
+      const { folder, port, ok, mode } = await workspace();
+      await ok(
+        `clusters create shop --nodes ${count} --port ${port} --seed keys.json --engine ${engine}`,
+      );
+      await ok('clusters stop shop');
+      await occupy(peerPortsIn(folder).slice(0, 1));
+      const { stdout, stderr } = await ok('clusters start shop --other-ports --json');
+      expect(stderr).toBe('');
+      const status = JSON.parse(stdout);
+      expect(status).toMatchObject({ health: 'healthy', nodeCount: count });
+      expect(status.endpoints[0]).toBe(`http://127.0.0.1:${port}`);
+      expect(await mode()).toBe('seeded');
+    });
 
     it.each(['--port', '--base-port'])(
       'start after the hint about a peer port has been followed, if created with %s',
-      inFull,
       async (flag) => {
         const { folder, port, ok, fails, mode } = await workspace();
         await ok(`clusters create shop ${flag} ${port} --seed keys.json --engine ${engine}`);
@@ -110,7 +105,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       },
     );
 
-    it('start with up after the hint about a peer port has been followed', inFull, async () => {
+    it('start with up after the hint about a peer port has been followed', async () => {
       const { port, start, fails } = await workspace();
       const runUp = async (flags: string) => {
         const up = start(`up --json --data-dir own ${flags}`);
@@ -129,7 +124,6 @@ for (const [name, engine] of Object.entries(ENGINES)) {
 
     it.skipIf(!findProgram('etcdctl'))(
       'name authentication if it keeps them on a peer port',
-      inFull,
       async () => {
         const { folder, port, ok, fails, mode } = await workspace();
         // The first node is down while its peer port is in use.
@@ -145,7 +139,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       },
     );
 
-    it('move one at a time if a postponed move still finds one port taken', inFull, async () => {
+    it('move one at a time if a postponed move still finds one port taken', async () => {
       const { folder, port, ok, fails, mode } = await workspace();
       await ok(`clusters create shop --port ${port} --seed keys.json --engine ${engine}`);
       await ok('clusters stop shop');
@@ -162,7 +156,7 @@ for (const [name, engine] of Object.entries(ENGINES)) {
       }
     });
 
-    it('move off their peer ports after the hint has been followed', inFull, async () => {
+    it('move off their peer ports after the hint has been followed', async () => {
       const { dir, port, start, ok, fails, mode } = await workspace();
       const line = `up --json --data-dir shop --port ${port} --engine ${engine}`;
       const target = `--endpoints 127.0.0.1:${port}`;
@@ -186,28 +180,24 @@ for (const [name, engine] of Object.entries(ENGINES)) {
   });
 }
 
-it(
-  'deletes a temporary cluster whose standby was killed too at the next start',
-  inFull,
-  async () => {
-    const [{ port, start }, TMPDIR] = [await workspace(), await tempDir()];
-    const line = 'up --throw-away --json --nodes 1';
-    const killed = await ready(start(`${line} --port ${port}`, { TMPDIR }));
-    const standbys = await nodePids(TMPDIR, TEMPORARY_MODE);
-    expect(standbys).toHaveLength(1);
-    for (const pid of standbys) process.kill(pid, 'SIGKILL');
-    killed.process.kill('SIGKILL');
-    await killed.exit;
-    await mkdir(join(TMPDIR, 'raftdeck-up-shop'));
-    const next = await ready(start(`${line} --port ${port}`, { TMPDIR }));
-    await stop(await ready(start(line, { TMPDIR })));
-    expect(await nodePids(TMPDIR)).toEqual(next.nodes.map(({ pid }) => pid));
-    await stop(next);
-    expect(readdirSync(TMPDIR)).toEqual(['raftdeck-up-shop']);
-  },
-);
+it('deletes a temporary cluster whose standby was killed too at the next start', async () => {
+  const [{ port, start }, TMPDIR] = [await workspace(), await tempDir()];
+  const line = 'up --throw-away --json --nodes 1';
+  const killed = await ready(start(`${line} --port ${port}`, { TMPDIR }));
+  const standbys = await nodePids(TMPDIR, TEMPORARY_MODE);
+  expect(standbys).toHaveLength(1);
+  for (const pid of standbys) process.kill(pid, 'SIGKILL');
+  killed.process.kill('SIGKILL');
+  await killed.exit;
+  await mkdir(join(TMPDIR, 'raftdeck-up-shop'));
+  const next = await ready(start(`${line} --port ${port}`, { TMPDIR }));
+  await stop(await ready(start(line, { TMPDIR })));
+  expect(await nodePids(TMPDIR)).toEqual(next.nodes.map(({ pid }) => pid));
+  await stop(next);
+  expect(readdirSync(TMPDIR)).toEqual(['raftdeck-up-shop']);
+});
 
-it('starts temporary clusters together, each with its own TMPDIR', inFull, async () => {
+it('starts temporary clusters together, each with its own TMPDIR', async () => {
   const { start } = await workspace();
   const folders = await Promise.all(Array.from({ length: 6 }, tempDir));
   const all = await Promise.all(
@@ -217,22 +207,18 @@ it('starts temporary clusters together, each with its own TMPDIR', inFull, async
   await Promise.all(all.map(stop));
 });
 
-it(
-  'runs projects on neighbouring ports together, although each was created alone',
-  inFull,
-  async () => {
-    const { dir, port, start } = await workspace();
-    const lines = [0, 1, 2].map((i) => `up --json --nodes 1 --data-dir p${i} --port ${port + i}`);
-    for (const line of lines) await stop(await ready(start(line)));
-    const peerPorts = () => lines.flatMap((_, i) => peerPortsIn(join(dir, `p${i}`)));
-    const chosen = peerPorts();
-    const all = await Promise.all(lines.map((line) => ready(start(line))));
-    expect(peerPorts()).toEqual(chosen);
-    await Promise.all(all.map(stop));
-  },
-);
+it('runs projects on neighbouring ports together, although each was created alone', async () => {
+  const { dir, port, start } = await workspace();
+  const lines = [0, 1, 2].map((i) => `up --json --nodes 1 --data-dir p${i} --port ${port + i}`);
+  for (const line of lines) await stop(await ready(start(line)));
+  const peerPorts = () => lines.flatMap((_, i) => peerPortsIn(join(dir, `p${i}`)));
+  const chosen = peerPorts();
+  const all = await Promise.all(lines.map((line) => ready(start(line))));
+  expect(peerPorts()).toEqual(chosen);
+  await Promise.all(all.map(stop));
+});
 
-it('gives saved clusters in two data folders different peer ports', inFull, async () => {
+it('gives saved clusters in two data folders different peer ports', async () => {
   const { dir, port, ok } = await workspace();
   const peers: number[] = [];
   for (const [i, folder] of ['one', 'two'].entries()) {

@@ -39,7 +39,7 @@ describe.skipIf(!hasEtcd)('a snapshot file', () => {
     return { data, tmp, start, file, run: (...args: string[]) => start(...args).exit };
   }
 
-  test('is read by the keys commands, which leave nothing behind', async () => {
+  test('is read by the keys commands, which leave nothing behind', inFull, async () => {
     const { data, tmp, file, run } = await sandbox();
     const packed = file('backup', gzipSync(saved));
     expect(await run('keys', 'get', '/app/a', '--rev', '2', '--snapshot', packed)).toMatchObject({

@@ -1,9 +1,9 @@
+// @module-tag full
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { passes, until } from '#base/testing/wait.ts';
 import { processInfo } from '#supervisor/processes/process-info.ts';
-import { inFull } from '../support/full.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
 beforeAll(requireBuild);
@@ -48,37 +48,33 @@ it('leaves the clusters running or stops them when the app quits, according to t
   expect(await processInfo(restarted.nodes[0]?.pid ?? 0)).toBeNull();
 });
 
-it(
-  'starts all, none or the previously running clusters, according to the setting',
-  inFull,
-  async () => {
-    const dir = await tempDir();
-    await run(dir, 'clusters', 'create', 'ran', '--nodes', '1');
-    await run(dir, 'clusters', 'create', 'idle', '--nodes', '1', '--no-start');
-    const runs = async () => {
-      const states = await Promise.all(
-        ['ran', 'idle'].map((name) => run(dir, 'clusters', 'status', name)),
-      );
-      return states.map(({ nodes }) => nodes[0]?.pid != null);
-    };
-    await during(dir, {}, () =>
-      until(
-        'only the first cluster runs',
-        passes(async () => expect(await runs()).toEqual([true, false])),
-      ),
+it('starts all, none or the previously running clusters, according to the setting', async () => {
+  const dir = await tempDir();
+  await run(dir, 'clusters', 'create', 'ran', '--nodes', '1');
+  await run(dir, 'clusters', 'create', 'idle', '--nodes', '1', '--no-start');
+  const runs = async () => {
+    const states = await Promise.all(
+      ['ran', 'idle'].map((name) => run(dir, 'clusters', 'status', name)),
     );
-    // A cluster that stopped with the app restarts with it, unless a setting prevents that.
-    await during(dir, { startClusters: 'none' }, async () =>
-      expect(await runs()).toEqual([false, false]),
-    );
-    await during(dir, { startClusters: 'all' }, () =>
-      until(
-        'both clusters run',
-        passes(async () => expect(await runs()).toEqual([true, true])),
-      ),
-    );
-  },
-);
+    return states.map(({ nodes }) => nodes[0]?.pid != null);
+  };
+  await during(dir, {}, () =>
+    until(
+      'only the first cluster runs',
+      passes(async () => expect(await runs()).toEqual([true, false])),
+    ),
+  );
+  // A cluster that stopped with the app restarts with it, unless a setting prevents that.
+  await during(dir, { startClusters: 'none' }, async () =>
+    expect(await runs()).toEqual([false, false]),
+  );
+  await during(dir, { startClusters: 'all' }, () =>
+    until(
+      'both clusters run',
+      passes(async () => expect(await runs()).toEqual([true, true])),
+    ),
+  );
+});
 
 it('opens the browser with a single-use URL', async () => {
   const dir = await tempDir();

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Browses real ZooKeeper and Consul servers, and copies their keys to etcd, from the command line and the app. */
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -13,7 +14,6 @@ import { socksProxy } from '#remote/testing/proxies.ts';
 import { bytes, openApp, TestClient, text } from '#services/testing/client.ts';
 import { startMember } from '../support/cluster.ts';
 import { hasConsul, TestConsul } from '../support/consul.ts';
-import { inFull } from '../support/full.ts';
 import { hasZooKeeper, TestZooKeeper } from '../support/zookeeper.ts';
 import { raftdeck, requireBuild, tempDir } from './raftdeck.ts';
 
@@ -104,7 +104,6 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
 
   it.for(['jsonl', 'yaml', 'csv'])(
     'leaves an ephemeral node out of the import of its %s export',
-    inFull,
     async (format) => {
       const etcd = await startTarget();
       const file = join(await tempDir(), `shop.${format}`);
@@ -115,7 +114,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     },
   );
 
-  it('copies only the differences in a second run, and undoes it', inFull, async () => {
+  it('copies only the differences in a second run, and undoes it', async () => {
     const etcd = await startTarget();
     const env = { RAFTDECK_DATA_DIR: await tempDir(), ZOOKEEPER_PASSWORD: 'word' };
     const sides = ['--endpoints', server.url, '--user', 'ann', '--to-endpoints', etcd.address];
@@ -132,7 +131,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect(etcd.read()).toContain('/shop/db=stale');
   });
 
-  it('reads and exports keys, and rejects writes and reads of old revisions', inFull, async () => {
+  it('reads and exports keys, and rejects writes and reads of old revisions', async () => {
     const at = ['--endpoints', `${server.url}/shop`];
     const found = await keys(['search', '--values', '543', ...at]);
     expect(found).toMatchObject({ code: 1, stdout: '/db/port: 5432\n' });
@@ -155,7 +154,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect((await keys(['get', '/secret', ...at], env)).stderr).toContain('does not permit');
   });
 
-  it('saves a proxied connection separately from the etcd connections', inFull, async () => {
+  it('saves a proxied connection separately from the etcd connections', async () => {
     const proxy = await socksProxy(new Map([['zk.invalid:2181', server.servers[0]?.port ?? 0]]));
     onTestFinished(() => proxy.close());
     const dir = await tempDir();
@@ -182,7 +181,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect(await client.call('clusters.list', {})).toEqual([]);
   });
 
-  it('fails a comparison, a listing and a dry run that cannot read a subtree', inFull, async () => {
+  it('fails a comparison, a listing and a dry run that cannot read a subtree', async () => {
     const at = ['--endpoints', server.url, '--json'];
     const partial = (code: number) => ({
       code,
@@ -197,7 +196,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect(await keys(['list', ...at])).toMatchObject(partial(1));
   });
 
-  it('does not report an unreadable key as missing', inFull, async () => {
+  it('does not report an unreadable key as missing', async () => {
     const sides = ['--endpoints', server.url, '--to-endpoints', (await startTarget()).address];
     const { code, stderr } = await keys(['copy', '/shop/secret', ...sides]);
     expect(stderr).toContain('Unreadable subtrees (1)');
@@ -205,7 +204,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
     expect(code).toBe(1);
   });
 
-  it('never deletes keys that may be hidden in an unreadable subtree', inFull, async () => {
+  it('never deletes keys that may be hidden in an unreadable subtree', async () => {
     const etcd = await startTarget();
     etcdctl(`--endpoints=${etcd.address}`, 'put', '/shop/secret', 'v');
     const ends = await deleteExtraKeys({ endpoints: [server.url] }, etcd.address, '/shop/');
@@ -243,7 +242,7 @@ describe.skipIf(!hasConsul || !hasEtcd)('Consul', () => {
     expect(etcd.read()).toEqual(['/shop/db=main', '/shop/mode=fast']);
   });
 
-  it('names an oversized value, and copies the others', inFull, async () => {
+  it('names an oversized value, and copies the others', async () => {
     await server.first.write('kv/big/large', 'x'.repeat(2_000_000));
     await server.put({ 'big/small': 'y' });
     const etcd = await startTarget();
@@ -258,7 +257,7 @@ describe.skipIf(!hasConsul || !hasEtcd)('Consul', () => {
   it.for([
     { key: 'part/secret/word', kept: ['part/secret/word=v'] },
     { key: 'part/removed', kept: [] },
-  ])('deletes $key from etcd only if Consul lacks it', inFull, async ({ key, kept }) => {
+  ])('deletes $key from etcd only if Consul lacks it', async ({ key, kept }) => {
     await server.put({ 'part/open': 'v', 'part/secret/word': 'v' });
     const password = await server.tokenWith(
       'key_prefix "part/" { policy = "read" } key_prefix "part/secret/" { policy = "deny" }',
@@ -270,7 +269,7 @@ describe.skipIf(!hasConsul || !hasEtcd)('Consul', () => {
     expect(etcd.read()).toEqual(kept);
   });
 
-  it('takes the token of a saved connection from the environment', inFull, async () => {
+  it('takes the token of a saved connection from the environment', async () => {
     const env = { RAFTDECK_DATA_DIR: await tempDir() };
     const { app, client } = await startApp(env.RAFTDECK_DATA_DIR);
     const user = { name: 'token', password: server.token };
@@ -282,7 +281,7 @@ describe.skipIf(!hasConsul || !hasEtcd)('Consul', () => {
     expect((await raftdeck(['clusters', 'list', '--all'], env).exit).stdout).toContain(server.url);
   });
 
-  it('pages through many keys, and sees a write in the next listing', inFull, async () => {
+  it('pages through many keys, and sees a write in the next listing', async () => {
     const names = Array.from({ length: 1_500 }, (_, i) => `many/${i % 7}/键${i}`);
     await server.put(Object.fromEntries(names.map((name) => [name, name])));
     const { client } = await startApp(await tempDir());
@@ -297,7 +296,7 @@ describe.skipIf(!hasConsul || !hasEtcd)('Consul', () => {
     expect((await client.call('keys.list', list)).count).toBe(1_501);
   });
 
-  it('reports the step at which a connection fails', inFull, async () => {
+  it('reports the step at which a connection fails', async () => {
     const { client } = await startApp(await tempDir());
     const problemOf = async (url: string, password?: string) => {
       const login = password === undefined ? {} : { user: { name: 'token', password } };

@@ -1,10 +1,10 @@
+// @module-tag full
 /** `raftdeck/testing`: acting on single nodes, deadlines, and `reset` from broken states. */
 import type { AddressInfo, Server } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Cluster, ClusterNode, ClusterOptions } from '#hosts/testing/api.d.ts';
 import { startCluster } from '#hosts/testing/index.ts';
 import { holdPorts } from '#hosts/testing/node.ts';
-import { inFull } from '../support/full.ts';
 import { post, put } from './gateway-calls.ts';
 
 async function started(options: ClusterOptions): Promise<Cluster> {
@@ -53,9 +53,6 @@ const BREAKAGES: Record<string, [nodes: number, (cluster: Cluster) => Promise<un
     async (cluster) =>
       post(await cluster.leader(), 'cluster/member/add', { peerURLs: [await unusedUrl()] }),
   ],
-};
-
-const MORE_BREAKAGES: typeof BREAKAGES = {
   'SIGTERM of the only node': [1, async (cluster) => signal(await cluster.leader(), 'SIGTERM')],
   'the removal of the leader': [3, async (cluster) => remove(cluster, await cluster.leader())],
   'a lost quorum and a kill': [
@@ -72,20 +69,15 @@ const MORE_BREAKAGES: typeof BREAKAGES = {
   ],
 };
 
-for (const [breakages, options] of [
-  [BREAKAGES, {}],
-  [MORE_BREAKAGES, inFull],
-] as const) {
-  for (const [name, [nodes, breakCluster]] of Object.entries(breakages)) {
-    it(`reset gives a healthy cluster after ${name}`, options, async () => {
-      const cluster = await started({ nodes, flags: ['--strict-reconfig-check=false'] });
-      await put(await cluster.leader(), 'seeded', 'changed');
-      const { header } = await put(await cluster.leader(), 'added', 'x');
-      await breakCluster(cluster);
-      await cluster.reset();
-      await expectHealthy(cluster, Number(header.revision));
-    });
-  }
+for (const [name, [nodes, breakCluster]] of Object.entries(BREAKAGES)) {
+  it(`reset gives a healthy cluster after ${name}`, async () => {
+    const cluster = await started({ nodes, flags: ['--strict-reconfig-check=false'] });
+    await put(await cluster.leader(), 'seeded', 'changed');
+    const { header } = await put(await cluster.leader(), 'added', 'x');
+    await breakCluster(cluster);
+    await cluster.reset();
+    await expectHealthy(cluster, Number(header.revision));
+  });
 }
 
 it('reset frees a quota that a test has filled', async () => {

@@ -102,7 +102,7 @@ async function upWithLateNode(script = '') {
 }
 
 describe('raftdeck up', () => {
-  it('prints one JSON line with the running nodes once there is a leader', async () => {
+  it('prints one JSON line with the running nodes once there is a leader', inFull, async () => {
     const dir = await tempDir();
     const cluster = await up(dir);
     const { endpoints, nodes } = cluster.summary;
@@ -137,7 +137,7 @@ describe('raftdeck up', () => {
     await stop(second);
   });
 
-  it('restarts a killed node, which then catches up', async () => {
+  it('restarts a killed node, which then catches up', inFull, async () => {
     const dir = await tempDir();
     const cluster = await up(dir);
     const [victim, other] = cluster.summary.nodes;
@@ -184,7 +184,7 @@ describe('raftdeck up', () => {
     await stop(cluster);
   });
 
-  it('adopts the nodes that a killed parent left', async () => {
+  it('adopts the nodes that a killed parent left', inFull, async () => {
     const dir = await tempDir();
     const killed = await up(dir);
     await put(killed.summary.endpoints[0] ?? '', 'k', 'v');
@@ -209,21 +209,28 @@ describe('raftdeck up', () => {
     },
   );
 
-  it.skipIf(process.platform === 'win32')('kills a hanging node on the second signal', async () => {
-    const cluster = await up(await tempDir(), '--nodes', '1');
-    const pid = cluster.summary.nodes[0]?.pid ?? 0;
-    // A stopped process cannot handle the shutdown signal.
-    process.kill(pid, 'SIGSTOP');
-    // The command exits once the node is gone, and another signal would interrupt that.
-    const signals = setInterval(async () => {
-      if (await isAlive(pid)) cluster.process.kill('SIGINT');
-    }, 100);
-    const { code, stderr } = await cluster.exit.finally(() => clearInterval(signals));
-    expect({ code, stderr }).toMatchObject({ code: 1, stderr: expect.stringContaining('killed') });
-    expect(await isAlive(pid)).toBe(false);
-  });
+  it.skipIf(process.platform === 'win32')(
+    'kills a hanging node on the second signal',
+    inFull,
+    async () => {
+      const cluster = await up(await tempDir(), '--nodes', '1');
+      const pid = cluster.summary.nodes[0]?.pid ?? 0;
+      // A stopped process cannot handle the shutdown signal.
+      process.kill(pid, 'SIGSTOP');
+      // The command exits once the node is gone, and another signal would interrupt that.
+      const signals = setInterval(async () => {
+        if (await isAlive(pid)) cluster.process.kill('SIGINT');
+      }, 100);
+      const { code, stderr } = await cluster.exit.finally(() => clearInterval(signals));
+      expect({ code, stderr }).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('killed'),
+      });
+      expect(await isAlive(pid)).toBe(false);
+    },
+  );
 
-  it('rejects a second instance on the same data folder', async () => {
+  it('rejects a second instance on the same data folder', inFull, async () => {
     const dir = await tempDir();
     const cluster = await up(dir, '--nodes', '1');
     const second = await raftdeck(['up', '--data-dir', dir]).exit;
@@ -234,7 +241,7 @@ describe('raftdeck up', () => {
     expect(await cluster.exit).toMatchObject({ code: 0 });
   });
 
-  it('runs alongside another cluster on different ports', async () => {
+  it('runs alongside another cluster on different ports', inFull, async () => {
     const env = { RAFTDECK_DATA_DIR: await tempDir() };
     const first = raftdeck(['up', '--json', '--nodes', '1'], env);
     const one = JSON.parse(await first.firstLine()) as Summary;
@@ -268,7 +275,7 @@ describe('raftdeck up', () => {
     );
   }
 
-  it('serves with a quorum if a node fails to start for another reason', async () => {
+  it('serves with a quorum if a node fails to start for another reason', inFull, async () => {
     const { command, resume } = await upWithLateNode('process.exit(2);');
     await resume();
     const { endpoints } = JSON.parse(await command.firstLine()) as Summary;
@@ -281,7 +288,7 @@ describe('raftdeck up', () => {
     });
   });
 
-  it('prints a table and an export line without --json', async () => {
+  it('prints a table and an export line without --json', inFull, async () => {
     const cluster = raftdeck(['up', '--nodes', '1', '--data-dir', await tempDir()]);
     await until(
       'the banner is printed',

@@ -299,7 +299,7 @@ describe.each([
     expect([await ask({}), await ask({ origin: 'http://evil.example' })]).toEqual([200, 403]);
   });
 
-  test.skipIf(path === undefined)('returns the same responses as etcd', options, async () => {
+  test.skipIf(path === undefined)('returns the same responses as etcd', inFull, async () => {
     for (const one of STEPS) {
       const [mine, theirs] = await Promise.all([ours.response(one), etcd?.response(one)]);
       const request = `${one.path} ${JSON.stringify(one.body).slice(0, 200)}`;

@@ -1,3 +1,4 @@
+// @module-tag full
 /** etcd's two recipes for a lost quorum: restoring a snapshot with etcd's tools, and --force-new-cluster. */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,7 +18,6 @@ import {
   type TestMember,
   tempDir,
 } from '../support/cluster.ts';
-import { inFull } from '../support/full.ts';
 import { has } from '../support/programs/find.ts';
 import { etcdctlAlone } from './support/etcdctl.ts';
 import { saveSnapshot } from './support/restored.ts';
@@ -78,7 +78,7 @@ describe.skipIf(!hasOldEtcd)('a folder from `snapshot restore`', () => {
     expect(await value(cluster.at(2), 'later')).toBe('yes');
   });
 
-  it('is converted again after an interrupted first start', inFull, async () => {
+  it('is converted again after an interrupted first start', async () => {
     const member = (await restoredCluster('raftdeck', (await snapshotWithKey()).file, 1)).at(0);
     await member.kill();
     // An interrupted conversion has written keys, but no marker, log or metadata.
@@ -97,7 +97,7 @@ describe.skipIf(!hasOldEtcd)('a folder from `snapshot restore`', () => {
     expect(await value(member, 'saved')).toBe('yes');
   });
 
-  it('is found under etcd’s default directory name', inFull, async () => {
+  it('is found under etcd’s default directory name', async () => {
     const { file, dir } = await snapshotWithKey();
     await etcdctlAlone(['snapshot', 'restore', file, '--data-dir', join(dir, 'default.etcd')]);
     const { clientUrl, peerUrl, client } = (await prepare({})).at(0);
@@ -112,7 +112,7 @@ describe.skipIf(!hasOldEtcd)('a folder from `snapshot restore`', () => {
     expect(existsSync(join(dir, 'default.raftdeck'))).toBe(false);
   });
 
-  it('is rejected unchanged once etcd has run on it', inFull, async () => {
+  it('is rejected unchanged once etcd has run on it', async () => {
     const etcd = (await restoredCluster('etcd', (await snapshotWithKey()).file, 1)).at(0);
     await etcd.client.put('only-in-the-log', 'yes');
     await etcd.kill();
@@ -156,7 +156,7 @@ describe.skipIf(!has('etcdctl'))('--force-new-cluster', () => {
     await expect.poll(async () => (await learner.client.local('count')).get('count')).toBe('21');
   });
 
-  it('completes after an interruption, even without the flag', inFull, async () => {
+  it('completes after an interruption, even without the flag', async () => {
     const cluster = await start({ count: 3 });
     const survivor = cluster.at(0);
     await survivor.client.put('key', 'kept');
@@ -169,7 +169,7 @@ describe.skipIf(!has('etcdctl'))('--force-new-cluster', () => {
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(marker);
   });
 
-  it('recovers the folder of a learner on another host', inFull, async () => {
+  it('recovers the folder of a learner on another host', async () => {
     const voter = (await start({})).at(0);
     const learner = await addLearner([voter]);
     onTestFinished(() => learner.dispose());

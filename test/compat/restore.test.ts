@@ -42,7 +42,7 @@ async function hash(target: TestMember, revision: number): Promise<number> {
 describe.skipIf(!has('etcd') || !has('etcdctl'))('a node restored from a snapshot', () => {
   const directions: [Engine, Engine, TestOptions][] = [
     ['etcd', 'raftdeck', {}],
-    ['raftdeck', 'raftdeck', {}],
+    ['raftdeck', 'raftdeck', inFull],
     ['etcd', 'database', inFull],
     ['database', 'raftdeck', inFull],
   ];

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Tests third-party clients with TLS and authentication. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +13,6 @@ import {
   type TestMember,
   tempDir,
 } from '../support/cluster.ts';
-import { inFull } from '../support/full.ts';
 import { etcdWanted, raftdeckWanted } from './support/compat.ts';
 import { PYTHON, runSection } from './support/python.ts';
 
@@ -56,8 +56,7 @@ const TARGETS: [Engine, boolean][] = [
   ['etcd', etcdWanted],
 ];
 for (const [engine, wanted] of TARGETS) {
-  const options = engine === 'etcd' ? inFull : {};
-  describe.runIf(wanted)(`with TLS and a user, on ${engine}`, options, () => {
+  describe.runIf(wanted)(`with TLS and a user, on ${engine}`, () => {
     let member: TestMember;
     let address = '';
     beforeAll(async () => {

@@ -131,53 +131,61 @@ describe.skipIf(!hasOldEtcd)('a Raftdeck snapshot, restored by etcdctl and serve
     await proveRestored(ours, [0, 1]);
   });
 
-  it('preserves binary keys, old revisions, deletions, leases and large values', async () => {
-    const ours = await startOurs();
-    await withClients(ours, async (clients) => {
-      await clients.grant(0x77n, 5_000); // no revision
-      await clients.grant(0x7fff_ffff_ffff_ffffn, 600);
-      await clients.set('a', '1'); // 2
-      await clients.put({ key: bytes('a'), value: bytes('2'), lease: 0x77n });
-      await clients.put({ key: bytes('\0'), value: bytes('\0\xff\0') });
-      await clients.put({ key: bytes('\xff\xff'), value: Buffer.alloc(0), lease: 0x77n });
-      await clients.set('k'.repeat(5_000), 'long key');
-      await clients.set('large', 'v'.repeat(1024 * 1024)); // 7
-      await clients.txn({ success: [putOp('x', '1'), putOp('y', '1'), putOp('a', '3')] });
-      await clients.deleteRange({ key: bytes('x'), rangeEnd: bytes('z') }); // 9
-      await clients.set('x', 'again');
-      await clients.grant(0x5n, 600);
-      await clients.revoke(0x5n);
-      await clients.set('a', '4'); // 11
-    });
-    const revisions = [0, ...Array.from({ length: 11 }, (_, i) => i + 1)];
-    const also = (clients: GrpcClients) => history(clients, 2, 13);
-    const { restored } = await proveRestored(ours, revisions, also);
-    // The restored etcd continues from the snapshot's revision.
-    await withClients(restored, async (clients) => {
-      const { header, prevKv } = await clients.put({
-        key: bytes('a'),
-        value: bytes('5'),
-        prevKv: true,
+  it(
+    'preserves binary keys, old revisions, deletions, leases and large values',
+    inFull,
+    async () => {
+      const ours = await startOurs();
+      await withClients(ours, async (clients) => {
+        await clients.grant(0x77n, 5_000); // no revision
+        await clients.grant(0x7fff_ffff_ffff_ffffn, 600);
+        await clients.set('a', '1'); // 2
+        await clients.put({ key: bytes('a'), value: bytes('2'), lease: 0x77n });
+        await clients.put({ key: bytes('\0'), value: bytes('\0\xff\0') });
+        await clients.put({ key: bytes('\xff\xff'), value: Buffer.alloc(0), lease: 0x77n });
+        await clients.set('k'.repeat(5_000), 'long key');
+        await clients.set('large', 'v'.repeat(1024 * 1024)); // 7
+        await clients.txn({ success: [putOp('x', '1'), putOp('y', '1'), putOp('a', '3')] });
+        await clients.deleteRange({ key: bytes('x'), rangeEnd: bytes('z') }); // 9
+        await clients.set('x', 'again');
+        await clients.grant(0x5n, 600);
+        await clients.revoke(0x5n);
+        await clients.set('a', '4'); // 11
       });
-      expect(header?.revision).toBe(12);
-      expect(prevKv).toMatchObject({ version: 4, createRevision: 2 });
-      await clients.revoke(0x77n);
-      expect((await clients.range({ key: bytes('\xff\xff') })).kvs).toEqual([]);
-    });
-  });
+      const revisions = [0, ...Array.from({ length: 11 }, (_, i) => i + 1)];
+      const also = (clients: GrpcClients) => history(clients, 2, 13);
+      const { restored } = await proveRestored(ours, revisions, also);
+      // The restored etcd continues from the snapshot's revision.
+      await withClients(restored, async (clients) => {
+        const { header, prevKv } = await clients.put({
+          key: bytes('a'),
+          value: bytes('5'),
+          prevKv: true,
+        });
+        expect(header?.revision).toBe(12);
+        expect(prevKv).toMatchObject({ version: 4, createRevision: 2 });
+        await clients.revoke(0x77n);
+        expect((await clients.range({ key: bytes('\xff\xff') })).kvs).toEqual([]);
+      });
+    },
+  );
 
-  it('preserves the revisions after a compaction, and rejects reads of compacted ones', async () => {
-    const ours = await startOurs();
-    await withClients(ours, async (clients) => {
-      for (let i = 0; i < 10; i++) await clients.set(`k${i % 4}`, `${i}`); // 2 to 11
-      await clients.deleteRange({ key: bytes('k0') }); // 12
-      await clients.deleteRange({ key: bytes('k1') }); // 13
-      await clients.set('k0', 'back'); // 14
-      await clients.compact(12, true);
-      expect(await readAt(clients, 11)).toMatchObject({ message: /has been compacted/ });
-    });
-    await proveRestored(ours, [0, 12, 13, 14], (clients) => history(clients, 13, 2));
-  });
+  it(
+    'preserves the revisions after a compaction, and rejects reads of compacted ones',
+    inFull,
+    async () => {
+      const ours = await startOurs();
+      await withClients(ours, async (clients) => {
+        for (let i = 0; i < 10; i++) await clients.set(`k${i % 4}`, `${i}`); // 2 to 11
+        await clients.deleteRange({ key: bytes('k0') }); // 12
+        await clients.deleteRange({ key: bytes('k1') }); // 13
+        await clients.set('k0', 'back'); // 14
+        await clients.compact(12, true);
+        expect(await readAt(clients, 11)).toMatchObject({ message: /has been compacted/ });
+      });
+      await proveRestored(ours, [0, 12, 13, 14], (clients) => history(clients, 13, 2));
+    },
+  );
 
   it('keeps the current revision when all keys were deleted and compacted', inFull, async () => {
     const ours = await startOurs();

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Packages the app with a placeholder Electron, inspects the result, and runs its CLI. */
 import { execFileSync, spawn } from 'node:child_process';
 import {
@@ -17,7 +18,6 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { APP_ID } from '#hosts/desktop/app-id.ts';
 import { follow } from '../app/raftdeck.ts';
 import { expectManual } from '../support/expect-manual.ts';
-import { inFull } from '../support/full.ts';
 import { appEnv, FOR_NPM, ROOT, removeDir, tempDir } from '../support/tools.ts';
 import { fromLib } from './from-builder.ts';
 import { makeElectron, makeIconTool, type System } from './placeholder.ts';
@@ -222,7 +222,7 @@ describe('the package for linux x64', () => {
 
 const OTHERS = { linux: ['arm64'], mac: ['x64', 'arm64'], win: ['x64', 'arm64'] } as const;
 
-describe.each(Object.keys(OTHERS) as System[])('cross-built packages for %s', inFull, (system) => {
+describe.each(Object.keys(OTHERS) as System[])('cross-built packages for %s', (system) => {
   const cpus = [...OTHERS[system]];
   beforeAll(() => pack(system, cpus));
   for (const cpu of cpus) describe(cpu, () => checkPackage(system, cpu));

@@ -1,5 +1,5 @@
+// @module-tag full
 import { expect, test } from 'vitest';
-import { inFull } from '../support/full.ts';
 import { ROOT } from '../support/tools.ts';
 import { checkCommands } from './interruptions/commands/check.ts';
 import { ROUNDS_PER_CYCLE } from './interruptions/commands/rounds.ts';
@@ -68,7 +68,7 @@ for (const [serverName, seed] of [
 ] as const) {
   test.skipIf(findServer(serverName) === null || !canRestore())(
     `the app keeps its invariants in a longer run of seed ${seed} on ${serverName}`,
-    { ...inFull, timeout: TIMEOUT_MS },
+    { timeout: TIMEOUT_MS },
     async () => {
       expect((await checkSeed(serverName, seed, LONG)).faultCount).toBeGreaterThanOrEqual(25);
     },
@@ -76,7 +76,6 @@ for (const [serverName, seed] of [
 }
 
 test('commands on one data folder do not depend on each other', {
-  ...inFull,
   timeout: TIMEOUT_MS,
 }, async () => {
   const target = toTarget(SERVER);
@@ -86,7 +85,7 @@ test('commands on one data folder do not depend on each other', {
   expect(report.countPasses('own outcome')).toBeGreaterThanOrEqual(3 * ROUNDS_PER_CYCLE);
 });
 
-test('the app restrains its logins and dials', { ...inFull, timeout: TIMEOUT_MS }, async () => {
+test('the app restrains its logins and dials', { timeout: TIMEOUT_MS }, async () => {
   const target = toTarget(SERVER);
   const report = await checkRestraint(target);
   expectNoViolation(report, toCommand({ serverName: SERVER, target, shape: LONG }, null));

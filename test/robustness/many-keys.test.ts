@@ -1,3 +1,4 @@
+// @module-tag full
 /**
  * Injects faults into bulk operations at random times. No concurrent write may be lost, and every key must end up in
  * the right place.
@@ -7,7 +8,6 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { Cable } from '#services/testing/cable.ts';
 import { TestCluster } from '../support/cluster.ts';
-import { inFull } from '../support/full.ts';
 import { trials } from '../support/trials.ts';
 import { BulkTrial, type TrialTarget } from './support/bulk-run.ts';
 
@@ -70,23 +70,17 @@ async function faults(
 }
 
 describe.skipIf(!hasEtcd)('bulk operations and their undo under faults', () => {
-  it('leave the correct keys in 8 trials', async () => {
-    expect(await faults(await open(1), 0, 8)).toEqual([]);
-  });
-
-  it('leave the correct keys in many trials', { ...inFull, timeout: 900_000 }, async () => {
+  it('leave the correct keys in many trials', { timeout: 900_000 }, async () => {
     expect(await faults(await open(1), 1_000, trials(30))).toEqual([]);
   });
 
   it('leave the correct keys with several transactions in flight', {
-    ...inFull,
     timeout: 900_000,
   }, async () => {
     expect(await faults(await open(1, { isDistant: true }), 5_000, trials(8))).toEqual([]);
   });
 
   it('leave the correct keys in 30 trials while leaders are killed', {
-    ...inFull,
     timeout: 300_000,
   }, async () => {
     expect(await faults(await open(3), 10_000, 30)).toEqual([]);

@@ -1,5 +1,5 @@
+// @module-tag full
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { inFull } from '#test/support/full.ts';
 import { hasPostgres, sharedPostgres, type TestPostgres } from '#test/support/postgres.ts';
 import { rangeRequest } from '../apply/testing/machine.ts';
 import { RecordingSink, watchSpec } from '../apply/testing/watchers.ts';
@@ -78,7 +78,7 @@ describe.skipIf(!hasPostgres)('a node that reconnects', () => {
     expectDetection((late) => putKey(late, 'owner', 'lost'), puts),
   );
 
-  test.each(Object.entries(OBSERVATIONS))('detects the loss of %s', inFull, (_, observe) =>
+  test.each(Object.entries(OBSERVATIONS))('detects the loss of %s', (_, observe) =>
     expectDetection(observe, 3),
   );
 
@@ -166,7 +166,7 @@ describe.skipIf(!hasPostgres)('a node that reconnects', () => {
   }
 });
 
-describe.skipIf(!hasPostgres)('a dump that is restored under open connections', inFull, () => {
+describe.skipIf(!hasPostgres)('a dump that is restored under open connections', () => {
   const requests: Record<string, (node: DatabaseNode) => Promise<unknown>> = {
     'a read': (node) => getValue(node, 'owner'),
     'a write': (node) => putKey(node, 'owner', 'during'),

@@ -1,6 +1,6 @@
+// @module-tag full
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { silentLogger } from '#base/logger.ts';
-import { inFull } from '#test/support/full.ts';
 import { hasPostgres, sharedPostgres, TestPostgres } from '#test/support/postgres.ts';
 import { putRequest } from '../apply/testing/machine.ts';
 import { Connections } from './connections.ts';
@@ -107,7 +107,7 @@ describe.skipIf(!hasPostgres)('hostile PostgreSQL settings', () => {
 
   for (const setting of SETTINGS) {
     const [name, value] = setting;
-    test(`${name} = ${value} has no effect`, inFull, async () => {
+    test(`${name} = ${value} has no effect`, async () => {
       alter(`DATABASE ${database}`, [[name, value]]);
       await expectSession(url, [setting]);
       await expectService(url, secret);
@@ -133,7 +133,7 @@ describe.skipIf(!hasPostgres)('hostile PostgreSQL settings', () => {
     await expectSession(hostileUrl, SETTINGS);
   });
 
-  test('have no effect when set by the server, or cause a warning', inFull, async () => {
+  test('have no effect when set by the server, or cause a warning', async () => {
     const risky = ['fsync=off', 'full_page_writes=off', 'zero_damaged_pages=on'];
     const server = await TestPostgres.start([...HOSTILE.map((pair) => pair.join('=')), ...risky]);
     onTestFinished(() => server.dispose());

@@ -1,3 +1,4 @@
+// @module-tag full
 import { beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { hasPostgres, sharedPostgres, type TestPostgres } from '#test/support/postgres.ts';
 import { enableAuth, getValue, nodeForTest, openNode, putKey } from './testing/nodes.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Tests what a watch reports after its connection was cut, against real servers. */
 import { cp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,7 +10,6 @@ import { Cable } from '#services/testing/cable.ts';
 import { etcdctlAlone } from '#test/compat/support/etcdctl.ts';
 import { type ClusterOptions, TestCluster } from '#test/support/cluster.ts';
 import { builtEtcd } from '#test/support/etcd-versions.ts';
-import { inFull } from '#test/support/full.ts';
 import { builtSqliteKine } from '#test/support/kine.ts';
 import { TestKine } from '#test/support/kine-server.ts';
 import type { EndpointChannel } from '../channel.ts';
@@ -103,12 +103,11 @@ describe.each<[string, ClusterOptions | undefined]>([
   ['Raftdeck', {}],
   ['the installed etcd', hasEtcd ? { engine: 'etcd' } : undefined],
   ['etcd 3.7', newest === undefined ? undefined : { engine: 'etcd', command: [newest] }],
-])('a watch on %s', (name, options) => {
+])('a watch on %s', (_, options) => {
   const test = it.skipIf(options === undefined);
   const start = () => scene(options ?? {});
-  const tier = name === 'Raftdeck' ? {} : inFull;
 
-  test('reports no gap if only other keys changed before a compaction', tier, async () => {
+  test('reports no gap if only other keys changed before a compaction', async () => {
     const { member, cable, put, watch } = await start();
     await put('/a/old');
     const quiet = watch();
@@ -152,37 +151,33 @@ describe.each<[string, ClusterOptions | undefined]>([
     },
   );
 
-  test(
-    'reports a restore whose revision has caught up, before any of its events',
-    inFull,
-    async () => {
-      const { cable, put, watch, backUp } = await start();
-      const restore = await backUp();
-      const running = [watch(), watch({ only: 'put' }), watch({ skipsBaseline: true })];
-      const stopped = watch();
-      for (const one of [...running, stopped]) await one.opens();
-      const revision = await put('/a/flag', 'old');
-      for (const one of [...running, stopped]) await one.sees('/a/flag');
-      const late = watch();
-      await late.hasBaseline();
-      stopped.subscription.dispose();
-      await restore();
-      for (let i = 0; i < 6; i++) await put('/a/flag', 'new');
-      cable.heal();
-      const restarted = watch({
-        startRevision: revision + 1,
-        checkpoint: stopped.subscription.checkpoint,
-      });
-      const all = [...running, late, restarted];
-      for (const one of all) await one.sees('replaced');
-      await put('/a/next');
-      for (const one of all) await one.sees('/a/next');
-      for (const one of running) expect(one.seen()).toEqual(['/a/flag', 'replaced', '/a/next']);
-      for (const one of [late, restarted]) expect(one.seen()).toEqual(['replaced', '/a/next']);
-    },
-  );
+  test('reports a restore whose revision has caught up, before any of its events', async () => {
+    const { cable, put, watch, backUp } = await start();
+    const restore = await backUp();
+    const running = [watch(), watch({ only: 'put' }), watch({ skipsBaseline: true })];
+    const stopped = watch();
+    for (const one of [...running, stopped]) await one.opens();
+    const revision = await put('/a/flag', 'old');
+    for (const one of [...running, stopped]) await one.sees('/a/flag');
+    const late = watch();
+    await late.hasBaseline();
+    stopped.subscription.dispose();
+    await restore();
+    for (let i = 0; i < 6; i++) await put('/a/flag', 'new');
+    cable.heal();
+    const restarted = watch({
+      startRevision: revision + 1,
+      checkpoint: stopped.subscription.checkpoint,
+    });
+    const all = [...running, late, restarted];
+    for (const one of all) await one.sees('replaced');
+    await put('/a/next');
+    for (const one of all) await one.sees('/a/next');
+    for (const one of running) expect(one.seen()).toEqual(['/a/flag', 'replaced', '/a/next']);
+    for (const one of [late, restarted]) expect(one.seen()).toEqual(['replaced', '/a/next']);
+  });
 
-  test('reports a restore that lost a key which was created and deleted', inFull, async () => {
+  test('reports a restore that lost a key which was created and deleted', async () => {
     const { member, cable, put, watch, backUp } = await start();
     const restore = await backUp();
     const one = watch();
@@ -196,7 +191,7 @@ describe.each<[string, ClusterOptions | undefined]>([
     await one.sees('replaced');
   });
 
-  test('reports a restore during an outage that directly follows a gap', inFull, async () => {
+  test('reports a restore during an outage that directly follows a gap', async () => {
     const { member, cable, connection, put, backUp } = await start();
     const restore = await backUp();
     const cutAtGap = ({ kind }: WatchReport) => kind === 'compacted' && cable.cut(true);
@@ -215,7 +210,7 @@ describe.each<[string, ClusterOptions | undefined]>([
     await one.sees('replaced');
   });
 
-  test('reports a restore that changed its keys in revisions that were quiet', inFull, async () => {
+  test('reports a restore that changed its keys in revisions that were quiet', async () => {
     const { member, cable, put, watch, backUp } = await start();
     await put('/a/1');
     await put('/a/2');
@@ -230,7 +225,6 @@ describe.each<[string, ClusterOptions | undefined]>([
   });
 
   test('distinguishes a restart from the restore of an unseen update in a large database', {
-    ...inFull,
     skip: !hasOldEtcd,
   }, async () => {
     expectToCross('watch: keys in a large database');
@@ -268,28 +262,24 @@ describe.each<[string, ClusterOptions | undefined]>([
     await quiet.sees('replaced');
   });
 
-  test(
-    'reports a copied data folder that lacks an unseen update in a large database',
-    inFull,
-    async () => {
-      const { cable, put, watch, fill, backUp } = await start();
-      await fill();
-      const restore = await backUp();
-      await put('/a/29', 'changed');
-      await put('/other', 'old');
-      const quiet = watch();
-      await until('it has its evidence', () => {
-        const { last, marker } = quiet.subscription.checkpoint?.witness ?? {};
-        return Boolean(last ?? marker);
-      });
-      await restore();
-      for (let i = 0; i < 3; i++) await put('/other', 'new');
-      cable.heal();
-      await quiet.sees('replaced');
-    },
-  );
+  test('reports a copied data folder that lacks an unseen update in a large database', async () => {
+    const { cable, put, watch, fill, backUp } = await start();
+    await fill();
+    const restore = await backUp();
+    await put('/a/29', 'changed');
+    await put('/other', 'old');
+    const quiet = watch();
+    await until('it has its evidence', () => {
+      const { last, marker } = quiet.subscription.checkpoint?.witness ?? {};
+      return Boolean(last ?? marker);
+    });
+    await restore();
+    for (let i = 0; i < 3; i++) await put('/other', 'new');
+    cable.heal();
+    await quiet.sees('replaced');
+  });
 
-  test('keeps a stream active although the cluster is idle', inFull, async () => {
+  test('keeps a stream active although the cluster is idle', async () => {
     const { connection, put, watch } = await start();
     const duplex = vi.spyOn(connection.candidates()[0] as EndpointChannel, 'duplex');
     const idle = watch({ startRevision: (await put('/other')) + 1 });
@@ -303,7 +293,6 @@ describe.each<[string, ClusterOptions | undefined]>([
 
 it.skipIf(!builtSqliteKine())(
   'advances on kine, and reconnects without a false alarm',
-  inFull,
   async () => {
     const kine = await TestKine.start();
     const cable = new Cable(kine.url);

@@ -24,6 +24,7 @@ import {
   WatchService,
 } from '#proto/etcd/rpc.ts';
 import { addLearner, startMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { Access } from '../access.ts';
 import { EtcdConnection } from '../connection.ts';
 import { hasEtcd } from '../testing/etcd.ts';
@@ -123,7 +124,7 @@ describe.skipIf(!hasEtcd)('WatchSubscription with a real etcd', () => {
     }
   });
 
-  it('applies backpressure while paused, and loses no events', async () => {
+  it('applies backpressure while paused, and loses no events', inFull, async () => {
     const etcd = await startMember('etcd');
     cleanups.push(() => etcd.dispose());
     const connection = connect(etcd.clientUrl);

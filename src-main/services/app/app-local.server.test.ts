@@ -295,7 +295,7 @@ describe.skipIf(!hasEtcd)('the app with a local cluster', () => {
     }
   });
 
-  it('reports a lost quorum, and still reads keys from the remaining member', async () => {
+  it('reports a lost quorum, and still reads keys from the remaining member', inFull, async () => {
     const clusterId = 'dev';
     await putTwoKeys('r/');
     await client.call('nodes.kill', { clusterId, node: 'n1' });

@@ -92,85 +92,95 @@ describe.skipIf(!hasEtcd)('the app with a remote cluster', () => {
     ]);
   });
 
-  it('reports an exceeded quota with a hint, and recovers after compacting and defragmenting', async () => {
-    const clusterId = await addConnection();
-    const storage = client.open('storage.follow', { clusterId });
-    const value = new Uint8Array(1024 * 1024);
-    // etcd updates its size on commit, ten times a second, so a fast disk can far exceed the quota.
-    const fill = async () => {
-      for (let i = 0; i < 1000; i++) {
-        await client.call('keys.put', { clusterId, key: bytes('big'), value });
-      }
-    };
-    await expect(fill()).rejects.toMatchObject({
-      code: 'NoSpace',
-      hint: expect.stringContaining('Storage view'),
-    });
-    const view = await until('the alarm is shown', () =>
-      storage.items.find((v) => v.alarms.length > 0),
-    );
-    expect(view.alarms).toMatchObject([{ name: 'm0', type: 'NOSPACE' }]);
-    expect(view.quotaBytes).toBe(16_777_216);
-    const { revision } = view;
-    await client.call('storage.compact', { clusterId, revision, physical: true });
-    const sizes = await client.call('storage.defragment', { clusterId, node: 'm0' });
-    expect(sizes.afterBytes).toBeLessThan(sizes.beforeBytes);
-    const memberId = view.alarms[0]?.memberId ?? '';
-    await client.call('storage.disarm', { clusterId, memberId, type: 'NOSPACE' });
-    await client.call('keys.put', { clusterId, key: bytes('small'), value: bytes('v') });
-    await until('the alarm is gone', () => storage.items.at(-1)?.alarms.length === 0);
-    storage.close();
-  });
+  it(
+    'reports an exceeded quota with a hint, and recovers after compacting and defragmenting',
+    inFull,
+    async () => {
+      const clusterId = await addConnection();
+      const storage = client.open('storage.follow', { clusterId });
+      const value = new Uint8Array(1024 * 1024);
+      // etcd updates its size on commit, ten times a second, so a fast disk can far exceed the quota.
+      const fill = async () => {
+        for (let i = 0; i < 1000; i++) {
+          await client.call('keys.put', { clusterId, key: bytes('big'), value });
+        }
+      };
+      await expect(fill()).rejects.toMatchObject({
+        code: 'NoSpace',
+        hint: expect.stringContaining('Storage view'),
+      });
+      const view = await until('the alarm is shown', () =>
+        storage.items.find((v) => v.alarms.length > 0),
+      );
+      expect(view.alarms).toMatchObject([{ name: 'm0', type: 'NOSPACE' }]);
+      expect(view.quotaBytes).toBe(16_777_216);
+      const { revision } = view;
+      await client.call('storage.compact', { clusterId, revision, physical: true });
+      const sizes = await client.call('storage.defragment', { clusterId, node: 'm0' });
+      expect(sizes.afterBytes).toBeLessThan(sizes.beforeBytes);
+      const memberId = view.alarms[0]?.memberId ?? '';
+      await client.call('storage.disarm', { clusterId, memberId, type: 'NOSPACE' });
+      await client.call('keys.put', { clusterId, key: bytes('small'), value: bytes('v') });
+      await until('the alarm is gone', () => storage.items.at(-1)?.alarms.length === 0);
+      storage.close();
+    },
+  );
 
-  it('reports space usage and the effect of a compaction, and saves a verified snapshot', async () => {
-    const clusterId = await addConnection();
-    for (const name of ['big', 'small']) {
+  it(
+    'reports space usage and the effect of a compaction, and saves a verified snapshot',
+    inFull,
+    async () => {
+      const clusterId = await addConnection();
+      for (const name of ['big', 'small']) {
+        const { revision } = await client.call('keys.put', {
+          clusterId,
+          key: bytes(name),
+          value: bytes('v'),
+        });
+        await client.call('storage.compact', { clusterId, revision, physical: true });
+      }
+      const follow = client.open('storage.follow', { clusterId });
+      const known = await until('the compacted revision is known', () =>
+        follow.items.find((view) => view.compactRevision !== null),
+      );
+      for (let i = 0; i < 5; i++) {
+        await client.call('keys.put', { clusterId, key: bytes('/app/a'), value: bytes(`v${i}`) });
+      }
       const { revision } = await client.call('keys.put', {
         clusterId,
-        key: bytes(name),
+        key: bytes('/app/b'),
         value: bytes('v'),
       });
-      await client.call('storage.compact', { clusterId, revision, physical: true });
-    }
-    const follow = client.open('storage.follow', { clusterId });
-    const known = await until('the compacted revision is known', () =>
-      follow.items.find((view) => view.compactRevision !== null),
-    );
-    for (let i = 0; i < 5; i++) {
-      await client.call('keys.put', { clusterId, key: bytes('/app/a'), value: bytes(`v${i}`) });
-    }
-    const { revision } = await client.call('keys.put', {
-      clusterId,
-      key: bytes('/app/b'),
-      value: bytes('v'),
-    });
-    const effect = await client.call('storage.compactionEffect', { clusterId, revision });
-    expect(effect.keysKept).toBe(4);
-    expect(effect.versionsRemovedAtLeast).toBe(4);
-    expect(known.compactRevision).toBeLessThan(revision);
-    const hashes = await client.call('storage.hashes', { clusterId });
-    expect(hashes).toMatchObject({ revision, verdict: 'unknown', members: [{ error: null }] });
-    expect(hashes.members[0]?.hash).toBeTypeOf('number');
-    // The revision is polled every two seconds, and a fast machine gets here sooner.
-    await until('the timeline knows the revision', async () => {
-      const times = await client.call('storage.timeline', { clusterId });
-      return times.find((at) => at.revision === revision);
-    });
+      const effect = await client.call('storage.compactionEffect', { clusterId, revision });
+      expect(effect.keysKept).toBe(4);
+      expect(effect.versionsRemovedAtLeast).toBe(4);
+      expect(known.compactRevision).toBeLessThan(revision);
+      const hashes = await client.call('storage.hashes', { clusterId });
+      expect(hashes).toMatchObject({ revision, verdict: 'unknown', members: [{ error: null }] });
+      expect(hashes.members[0]?.hash).toBeTypeOf('number');
+      // The revision is polled every two seconds, and a fast machine gets here sooner.
+      await until('the timeline knows the revision', async () => {
+        const times = await client.call('storage.timeline', { clusterId });
+        return times.find((at) => at.revision === revision);
+      });
 
-    const saved = client.open('storage.snapshot', { clusterId });
-    await until('the snapshot is there', () => saved.ends.length > 0);
-    expect(saved.ends).toEqual([undefined]);
-    const done = saved.items.at(-1);
-    expect(done).toMatchObject({ kind: 'done', isVerified: true });
-    const file = Buffer.concat(saved.items.map((i) => (i.kind === 'chunk' ? i.bytes : bytes(''))));
-    expect(done).toMatchObject({ totalBytes: file.length });
-    expect(saved.items[0]).toMatchObject({
-      kind: 'opened',
-      node: 'm0',
-      totalBytes: file.length - 32,
-    });
-    follow.close();
-  });
+      const saved = client.open('storage.snapshot', { clusterId });
+      await until('the snapshot is there', () => saved.ends.length > 0);
+      expect(saved.ends).toEqual([undefined]);
+      const done = saved.items.at(-1);
+      expect(done).toMatchObject({ kind: 'done', isVerified: true });
+      const file = Buffer.concat(
+        saved.items.map((i) => (i.kind === 'chunk' ? i.bytes : bytes(''))),
+      );
+      expect(done).toMatchObject({ totalBytes: file.length });
+      expect(saved.items[0]).toMatchObject({
+        kind: 'opened',
+        node: 'm0',
+        totalBytes: file.length - 32,
+      });
+      follow.close();
+    },
+  );
 
   it('reports a killed cluster as unreachable, and reconnects automatically', async () => {
     const id = await addConnection();

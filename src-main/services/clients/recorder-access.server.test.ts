@@ -1,3 +1,4 @@
+// @module-tag full
 /** Checks who can record requests, and that a recording contains no credentials. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Access } from '#remote/access.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Tests clones of local clusters that run the etcd binary. */
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
@@ -6,7 +7,6 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import { ETCD, hasOldEtcd } from '#remote/testing/etcd.ts';
-import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 
@@ -58,7 +58,7 @@ describe.skipIf(!canRestore)('a cloned cluster', () => {
     await client.call('clusters.remove', { clusterId: id, deleteData: true });
   });
 
-  it('of a stopped cluster can be created only without data, and is empty', inFull, async () => {
+  it('of a stopped cluster can be created only without data, and is empty', async () => {
     await client.call('clusters.stop', { clusterId: 'dev' });
     const clone = { clusterId: 'dev', name: 'empty' };
     const refused = client.call('clusters.clone', { ...clone, withData: true });

@@ -1,3 +1,4 @@
+// @module-tag full
 /** A connection is bound to one cluster. Tests the app against real etcd servers. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Tests enabling TLS and authentication on a local cluster, and disabling them again. */
 import { spawn } from 'node:child_process';
 import { copyFile, mkdtemp, readdir, readFile, rm, stat, symlink } from 'node:fs/promises';
@@ -10,7 +11,6 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { certificateFiles } from '#supervisor/certificates.ts';
 import { builtEtcd } from '#test/support/etcd-versions.ts';
-import { inFull } from '#test/support/full.ts';
 import { programPath } from '#test/support/programs/find.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
@@ -123,12 +123,10 @@ describe.skipIf(!hasEtcd)('a local cluster', () => {
     expect(await client.call('users.table', { clusterId })).toMatchObject({ enabled: false });
   });
 
-  it('gives its owner root access after a restore from a snapshot with users', inFull, () =>
-    restoreWithUsers(),
-  );
+  it('gives its owner root access after a restore from a snapshot with users', () =>
+    restoreWithUsers());
   it.skipIf(RESTRICTS_STATUS === undefined)(
     'gives its owner root access after a restore even if etcd requires a login for Status',
-    inFull,
     () => restoreWithUsers(RESTRICTS_STATUS),
   );
 });

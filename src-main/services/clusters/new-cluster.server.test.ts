@@ -1,4 +1,5 @@
 /** Tests creating local clusters, including temporary ones. */
+
 import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -9,6 +10,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { ETCD, hasEtcd } from '#remote/testing/etcd.ts';
 import { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
+import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient } from '../testing/client.ts';
 import { ProfileSecrets } from './secrets/profile-secrets.ts';
@@ -123,26 +125,39 @@ describe.skipIf(!hasEtcd)('a local cluster that runs the etcd binary', () => {
     expect(await client.call('keys.get', { clusterId: id, key: bytes('k') })).toBeNull();
   });
 
-  it('with TLS accepts the app and new members, and rejects a client without a certificate', async () => {
-    const made = { name: 'safe', nodes: 1, secure: true, basePort: await freeBasePort(4) } as const;
-    const cluster = await client.call('clusters.createLocal', made);
-    const clusterId = cluster.id;
-    await client.overviewWhere(clusterId, (o) => o.cluster.health === 'healthy', 'it is healthy');
-    await client.call('keys.put', { clusterId, key: bytes('k'), value: bytes('v') });
-    const { name } = await client.call('members.add', { clusterId });
-    const both = await client.overviewWhere(clusterId, (o) => o.cluster.upCount === 2, 'both run');
-    expect(both.nodes.find((node) => node.name === name)?.clientUrl).toMatch(/^https:/);
-    const files = [cluster.certificates?.ca, cluster.certificates?.client];
-    const [ca, own] = await Promise.all(files.map((file) => readFile(file ?? '')));
-    const health = (who: SecureContextOptions) =>
-      new Promise((resolve, reject) => {
-        get(`${cluster.endpoints[0]}/health`, { ca, ...who, agent: false }, (answer) =>
-          resolve(answer.resume().statusCode),
-        ).on('error', reject);
-      });
-    expect(await health({ cert: own, key: own })).toBe(200);
-    await expect(health({})).rejects.toThrow();
-  });
+  it(
+    'with TLS accepts the app and new members, and rejects a client without a certificate',
+    inFull,
+    async () => {
+      const made = {
+        name: 'safe',
+        nodes: 1,
+        secure: true,
+        basePort: await freeBasePort(4),
+      } as const;
+      const cluster = await client.call('clusters.createLocal', made);
+      const clusterId = cluster.id;
+      await client.overviewWhere(clusterId, (o) => o.cluster.health === 'healthy', 'it is healthy');
+      await client.call('keys.put', { clusterId, key: bytes('k'), value: bytes('v') });
+      const { name } = await client.call('members.add', { clusterId });
+      const both = await client.overviewWhere(
+        clusterId,
+        (o) => o.cluster.upCount === 2,
+        'both run',
+      );
+      expect(both.nodes.find((node) => node.name === name)?.clientUrl).toMatch(/^https:/);
+      const files = [cluster.certificates?.ca, cluster.certificates?.client];
+      const [ca, own] = await Promise.all(files.map((file) => readFile(file ?? '')));
+      const health = (who: SecureContextOptions) =>
+        new Promise((resolve, reject) => {
+          get(`${cluster.endpoints[0]}/health`, { ca, ...who, agent: false }, (answer) =>
+            resolve(answer.resume().statusCode),
+          ).on('error', reject);
+        });
+      expect(await health({ cert: own, key: own })).toBe(200);
+      await expect(health({})).rejects.toThrow();
+    },
+  );
 
   it('is deleted with its data when it is stopped, if it is temporary', async () => {
     const made = { name: 'gone', nodes: 1, throwAway: true, basePort: await freeBasePort(2) };

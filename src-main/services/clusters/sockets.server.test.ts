@@ -1,3 +1,4 @@
+// @module-tag full
 /** Connects to a server on a unix socket: directly, with TLS and through a real sshd. */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, chmodSync, existsSync, readFileSync } from 'node:fs';

@@ -1,10 +1,12 @@
 /** Reads and reverts the history of a real etcd and of a Raftdeck node, through the dispatcher. */
+
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import type { HistoryEntry, HistoryFilter } from '#contract/history/history.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { TestClient as EtcdClient } from '#test/support/client.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 import { below, finalItem } from '../testing/history-scene.ts';
@@ -167,7 +169,7 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     expect((await etcd.get('/lock')).kvs).toMatchObject([{ lease: 0n }]);
   });
 
-  it('pages backwards without gaps or repeats', async () => {
+  it('pages backwards without gaps or repeats', inFull, async () => {
     const writes = Array.from({ length: 2.5 * PAGE_ENTRIES }, async (_, i) => {
       const [revision] = await Promise.all([put(`/many/${i}`, 'x'), put('/noise', 'x')]);
       return revision;

@@ -1,9 +1,11 @@
 /** Reverts selections on a real etcd, whose recent revisions are replayed. */
+
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { SelectedRevision } from '#contract/history/history.ts';
 import type { StreamInput } from '#contract/streams.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { TestClient as EtcdClient } from '#test/support/client.ts';
+import { inFull } from '#test/support/full.ts';
 import { mapInParallel } from '../shared/parallel.ts';
 import { bytes, text } from '../testing/client.ts';
 import { below, finalItem, HistoryScene } from '../testing/history-scene.ts';
@@ -84,85 +86,94 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     expect(await etcd.local('/app/')).toEqual(broken);
   });
 
-  it('lists the keys that have changed again first, and overwrites the named ones as they were previewed', async () => {
-    const { scene, etcd, revisionOf, preview } = await open();
-    const names = ['a', 'config', 'late', 'leader', 'status'];
-    for (const name of names) await etcd.put(`/pg/${name}`, `good ${name}`);
-    const revisions = [await revisionOf(etcd.put('/pg/stray', 'bad'))];
-    for (const name of names) revisions.push(await revisionOf(etcd.delete(`/pg/${name}`)));
-    for (const name of ['config', 'late', 'status', 'stray']) await etcd.put(`/pg/${name}`, 'new');
-    const lease = /lease (\w+)/.exec(scene.ctl('lease', 'grant', '600'))?.[1];
-    scene.ctl('put', `--lease=${lease}`, '/pg/leader', 'new');
-    const overwrites = ['a', 'config', 'late', 'leader', 'stray', 'unselected'].map((name) =>
-      Buffer.from(`/pg/${name}`),
-    );
-    const named = await preview(revisions, { overwrites });
-    expect(named.check).toMatchObject({ restores: 4, deletes: 1, skipped: 1, changedAgain: 5 });
-
-    const { check, list, run } = await preview(revisions);
-    expect(check).toMatchObject({ restores: 1, deletes: 0, skipped: 5, changedAgain: 5 });
-    await etcd.put('/pg/late', 'after the preview');
-    const broken = await etcd.local('/pg/');
-    const outcome = await run({ overwrites });
-    expect(outcome).toMatchObject({ changed: 4, conflicts: 1 });
-    expect(Object.fromEntries(await etcd.local('/pg/'))).toEqual({
-      '/pg/a': 'good a',
-      '/pg/config': 'good config',
-      '/pg/late': 'after the preview',
-      '/pg/leader': 'good leader',
-      '/pg/status': 'new',
-    });
-    expect((await etcd.get('/pg/leader')).kvs[0]?.lease).toBe(BigInt(`0x${lease}`));
-    expect(await list()).toEqual([
-      ...names.slice(1).map((name) => `/pg/${name} skipped restore good ${name}`),
-      '/pg/stray skipped delete',
-      '/pg/a restore good a',
-    ]);
-    await scene.undo(outcome.id);
-    expect(await etcd.local('/pg/')).toEqual(broken);
-  });
-
-  it('names the unselected changes that continue it, but no heartbeats and no reverted ones', async () => {
-    const { scene, etcd, revisionOf, preview } = await open();
-    const keysOf = (folder: string, length: number) =>
-      Array.from({ length }, (_, i) => `${folder}${i}`);
-    const keys = [...keysOf('/groups/', 6), ...keysOf('/users/', 20)];
-    for (const key of keys) await etcd.put(key, 'v');
-    const selection: SelectedRevision[] = [];
-    for (const key of keys) {
-      selection.push({ revision: await revisionOf(etcd.delete(key)), keys: [bytes(key)] });
-      await etcd.put('/users/heartbeat', key);
-    }
-    const neighboursOf = async (selection: SelectedRevision[]) => {
-      const revision = selection.at(-1)?.revision ?? 0;
-      const input = { clusterId: scene.clusterId, filter: below(''), revision, selection };
-      const found = await scene.client.call('history.otherKeys', input);
-      return found.neighbours?.map(
-        ({ side, change, count }) => `${side} ${text(change.key)} ${count}`,
+  it(
+    'lists the keys that have changed again first, and overwrites the named ones as they were previewed',
+    inFull,
+    async () => {
+      const { scene, etcd, revisionOf, preview } = await open();
+      const names = ['a', 'config', 'late', 'leader', 'status'];
+      for (const name of names) await etcd.put(`/pg/${name}`, `good ${name}`);
+      const revisions = [await revisionOf(etcd.put('/pg/stray', 'bad'))];
+      for (const name of names) revisions.push(await revisionOf(etcd.delete(`/pg/${name}`)));
+      for (const name of ['config', 'late', 'status', 'stray'])
+        await etcd.put(`/pg/${name}`, 'new');
+      const lease = /lease (\w+)/.exec(scene.ctl('lease', 'grant', '600'))?.[1];
+      scene.ctl('put', `--lease=${lease}`, '/pg/leader', 'new');
+      const overwrites = ['a', 'config', 'late', 'leader', 'stray', 'unselected'].map((name) =>
+        Buffer.from(`/pg/${name}`),
       );
-    };
-    expect(await neighboursOf(selection)).toEqual([]);
-    expect(await neighboursOf(selection.slice(6).toSpliced(4, 1).slice(0, -2))).toEqual([
-      'before /groups/5 6',
-      'among /users/4 1',
-      'after /users/18 2',
-    ]);
-    for (const key of ['/groups/0', '/groups/5']) await etcd.put(key, 'v');
-    expect(await neighboursOf(selection.slice(6))).toEqual(['before /groups/5 6']);
-    await (await preview(selection.slice(0, 6).map(({ revision }) => revision))).run();
-    expect(await neighboursOf(selection.slice(6))).toEqual([]);
+      const named = await preview(revisions, { overwrites });
+      expect(named.check).toMatchObject({ restores: 4, deletes: 1, skipped: 1, changedAgain: 5 });
 
-    // The first and the last key of the unselected part already had the script's value.
-    const flags = keysOf('/flags/', 20);
-    for (const [i, key] of flags.entries()) await etcd.put(key, i % 9 === 0 ? 'off' : 'on');
-    const script: SelectedRevision[] = [];
-    for (const key of flags) {
-      script.push({ revision: await revisionOf(etcd.put(key, 'off')), keys: [bytes(key)] });
-    }
-    expect(await neighboursOf(script.slice(10))).toEqual(['before /flags/9 10']);
-  });
+      const { check, list, run } = await preview(revisions);
+      expect(check).toMatchObject({ restores: 1, deletes: 0, skipped: 5, changedAgain: 5 });
+      await etcd.put('/pg/late', 'after the preview');
+      const broken = await etcd.local('/pg/');
+      const outcome = await run({ overwrites });
+      expect(outcome).toMatchObject({ changed: 4, conflicts: 1 });
+      expect(Object.fromEntries(await etcd.local('/pg/'))).toEqual({
+        '/pg/a': 'good a',
+        '/pg/config': 'good config',
+        '/pg/late': 'after the preview',
+        '/pg/leader': 'good leader',
+        '/pg/status': 'new',
+      });
+      expect((await etcd.get('/pg/leader')).kvs[0]?.lease).toBe(BigInt(`0x${lease}`));
+      expect(await list()).toEqual([
+        ...names.slice(1).map((name) => `/pg/${name} skipped restore good ${name}`),
+        '/pg/stray skipped delete',
+        '/pg/a restore good a',
+      ]);
+      await scene.undo(outcome.id);
+      expect(await etcd.local('/pg/')).toEqual(broken);
+    },
+  );
 
-  it('stops counting the unselected changes among a long selection', async () => {
+  it(
+    'names the unselected changes that continue it, but no heartbeats and no reverted ones',
+    inFull,
+    async () => {
+      const { scene, etcd, revisionOf, preview } = await open();
+      const keysOf = (folder: string, length: number) =>
+        Array.from({ length }, (_, i) => `${folder}${i}`);
+      const keys = [...keysOf('/groups/', 6), ...keysOf('/users/', 20)];
+      for (const key of keys) await etcd.put(key, 'v');
+      const selection: SelectedRevision[] = [];
+      for (const key of keys) {
+        selection.push({ revision: await revisionOf(etcd.delete(key)), keys: [bytes(key)] });
+        await etcd.put('/users/heartbeat', key);
+      }
+      const neighboursOf = async (selection: SelectedRevision[]) => {
+        const revision = selection.at(-1)?.revision ?? 0;
+        const input = { clusterId: scene.clusterId, filter: below(''), revision, selection };
+        const found = await scene.client.call('history.otherKeys', input);
+        return found.neighbours?.map(
+          ({ side, change, count }) => `${side} ${text(change.key)} ${count}`,
+        );
+      };
+      expect(await neighboursOf(selection)).toEqual([]);
+      expect(await neighboursOf(selection.slice(6).toSpliced(4, 1).slice(0, -2))).toEqual([
+        'before /groups/5 6',
+        'among /users/4 1',
+        'after /users/18 2',
+      ]);
+      for (const key of ['/groups/0', '/groups/5']) await etcd.put(key, 'v');
+      expect(await neighboursOf(selection.slice(6))).toEqual(['before /groups/5 6']);
+      await (await preview(selection.slice(0, 6).map(({ revision }) => revision))).run();
+      expect(await neighboursOf(selection.slice(6))).toEqual([]);
+
+      // The first and the last key of the unselected part already had the script's value.
+      const flags = keysOf('/flags/', 20);
+      for (const [i, key] of flags.entries()) await etcd.put(key, i % 9 === 0 ? 'off' : 'on');
+      const script: SelectedRevision[] = [];
+      for (const key of flags) {
+        script.push({ revision: await revisionOf(etcd.put(key, 'off')), keys: [bytes(key)] });
+      }
+      expect(await neighboursOf(script.slice(10))).toEqual(['before /flags/9 10']);
+    },
+  );
+
+  it('stops counting the unselected changes among a long selection', inFull, async () => {
     const { scene, etcd } = await open();
     const keys = Array.from({ length: 5 * MAX_CHANGES_AMONG }, (_, i) => `/app/${i}`);
     const written = await mapInParallel(keys, 64, async (key) => ({
@@ -203,7 +214,7 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     ]);
   });
 
-  it('writes only the permitted keys of a restricted user, on request', async () => {
+  it('writes only the permitted keys of a restricted user, on request', inFull, async () => {
     const { scene, etcd, revisionOf, preview } = await open();
     const revisions: number[] = [];
     // The user may not attach a key to this lease, because it has another team's key too.

@@ -1,10 +1,12 @@
 // @module-tag integration
 /** Compares the revert of random selections with a model that reverts one change after the other. */
+
 import { describe, expect, it } from 'vitest';
 import { expectToCross } from '#base/testing/thresholds.ts';
 import type { RevertCheck, SelectedRevision } from '#contract/history/history.ts';
 import { bytes, deleteOp, putOp, text, txnRequest } from '#node/apply/testing/machine.ts';
 import { FastRandom } from '#test/bench/measure/random.ts';
+import { inFull } from '#test/support/full.ts';
 import { trials } from '#test/support/trials.ts';
 import { CHEAP_REVISIONS } from '../keys/revisions/replay-cost.ts';
 import { MAX_GROUP_GAP } from './changed-keys.ts';
@@ -86,7 +88,7 @@ function valuesOf(rows: ReadonlyMap<string, Row>) {
 }
 
 describe('the revert of a selection', () => {
-  it('equals the reverts of its revisions, newest first', async () => {
+  it('equals the reverts of its revisions, newest first', inFull, async () => {
     expectToCross('history: distant revisions');
     for (let seed = 1; seed <= trials(40); seed++) {
       const random = new FastRandom(seed);

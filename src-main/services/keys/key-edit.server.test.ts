@@ -7,6 +7,7 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { WriteTracker } from '#remote/write-tracker.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { newFolder } from '../testing/bulk.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { BulkOperations } from './bulk/bulk-operations.ts';
@@ -142,7 +143,7 @@ describe('undoing a change to one key', () => {
     expect(await textOf('leased')).toBeUndefined();
   });
 
-  it('limits edits by number and size without displacing a bulk operation', async () => {
+  it('limits edits by number and size without displacing a bulk operation', inFull, async () => {
     const revision = (await putByOther('bulk', 'v')).header?.revision ?? 0;
     const scope = { kind: 'prefix', prefix: Buffer.from('bulk') } as const;
     const { id } = await lastItem<BulkProgress>((sink) =>

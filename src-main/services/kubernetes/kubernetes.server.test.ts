@@ -4,6 +4,7 @@ import { systemClock } from '#base/clock.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth } from '#remote/testing/etcdctl.ts';
 import { etcdctl } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import {
   DEFINITION,
   encrypted,
@@ -44,34 +45,43 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     expect(await finder.find()).toBeNull();
   });
 
-  it('is found below any prefix with few requests, and is not confused with similar keys', async () => {
-    const others = Array.from({ length: 600 }, (_, i) => `/${['app/a/', 'flat', 'z/'][i % 3]}${i}`);
-    await inParallel(others, 64, async (key) => void (await put(key, 'x')));
-    await put('/registry/services/specs/shop/web', '10.0.0.7:80');
-    await put(
-      '/git/pods/shop/web',
-      '{"apiVersion":"v1","kind":"Pod","metadata":{"name":"web","namespace":"shop"}}',
-    );
-    expect(await findPrefixes(servers.etcd, anonymous(), signal)).toEqual([]);
+  it(
+    'is found below any prefix with few requests, and is not confused with similar keys',
+    inFull,
+    async () => {
+      const others = Array.from(
+        { length: 600 },
+        (_, i) => `/${['app/a/', 'flat', 'z/'][i % 3]}${i}`,
+      );
+      await inParallel(others, 64, async (key) => void (await put(key, 'x')));
+      await put('/registry/services/specs/shop/web', '10.0.0.7:80');
+      await put(
+        '/git/pods/shop/web',
+        '{"apiVersion":"v1","kind":"Pod","metadata":{"name":"web","namespace":"shop"}}',
+      );
+      expect(await findPrefixes(servers.etcd, anonymous(), signal)).toEqual([]);
 
-    await Promise.all(
-      ['/clusters/a/registry/', '/clusters/b/registry/'].map((one) => fillStore(servers.etcd, one)),
-    );
-    await put('/kubernetes.io/secrets/shop/db', encrypted(storedValue(SECRET)));
-    await put(
-      '/tenant/example.com/widgets/team-0/w-0',
-      storedValue('/registry/example.com/widgets/team-0/w-0'),
-    );
-    const range = vi.spyOn(servers.etcd, 'range');
-    expect(await findPrefixes(servers.etcd, anonymous(), signal)).toEqual([
-      ...['/clusters/a/registry/', '/clusters/b/registry/', '/kubernetes.io/', '/tenant/'],
-    ]);
-    expect(range.mock.calls.length).toBeLessThan(25);
-    range.mockRestore();
-    expect(await findPrefixes(servers.etcd, anonymous(), signal, { isLarge: true })).toHaveLength(
-      4,
-    );
-  });
+      await Promise.all(
+        ['/clusters/a/registry/', '/clusters/b/registry/'].map((one) =>
+          fillStore(servers.etcd, one),
+        ),
+      );
+      await put('/kubernetes.io/secrets/shop/db', encrypted(storedValue(SECRET)));
+      await put(
+        '/tenant/example.com/widgets/team-0/w-0',
+        storedValue('/registry/example.com/widgets/team-0/w-0'),
+      );
+      const range = vi.spyOn(servers.etcd, 'range');
+      expect(await findPrefixes(servers.etcd, anonymous(), signal)).toEqual([
+        ...['/clusters/a/registry/', '/clusters/b/registry/', '/kubernetes.io/', '/tenant/'],
+      ]);
+      expect(range.mock.calls.length).toBeLessThan(25);
+      range.mockRestore();
+      expect(await findPrefixes(servers.etcd, anonymous(), signal, { isLarge: true })).toHaveLength(
+        4,
+      );
+    },
+  );
 
   it('is found in a large database without a count of its keys', async () => {
     await fillStore(servers.etcd);
@@ -92,7 +102,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     expect(counted).toBeLessThan(storeKeys);
   });
 
-  it('has the same inventory in its snapshot', async () => {
+  it('has the same inventory in its snapshot', inFull, async () => {
     await fillStore(servers.etcd);
     await put(SETTINGS, truncated(storedValue(SETTINGS)));
     // Only old versions now have the kind of this custom resource.
@@ -191,7 +201,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     expect(encryptedCount).toBe(225);
   });
 
-  it('makes the command line warn about writes below its prefix only', async () => {
+  it('makes the command line warn about writes below its prefix only', inFull, async () => {
     await fillStore(servers.etcd);
     const warns = async (...args: string[]) => {
       const { code, stderr } = await keys(...args);
@@ -206,7 +216,7 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     expect(await warns('move', '--prefix', '/old/', '--to', '/registry/old/')).toBe(1);
   });
 
-  it('shows a restricted user the part that the user may read', async () => {
+  it('shows a restricted user the part that the user may read', inFull, async () => {
     await fillStore(servers.etcd);
     const revision = await putObject(WIDGET, 'Widget');
     const ctl = (...args: string[]) => etcdctl([servers.member.clientUrl], ...args);

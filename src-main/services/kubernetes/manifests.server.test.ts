@@ -1,3 +1,4 @@
+// @module-tag full
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -6,7 +7,6 @@ import { until } from '#base/testing/wait.ts';
 import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '#test/support/cluster.ts';
-import { inFull } from '#test/support/full.ts';
 import {
   AES_KEY,
   DEFINITION,
@@ -384,35 +384,31 @@ describe.skipIf(!hasEtcd)('an export of Kubernetes objects', () => {
     expect((await keys('manifests')).code).toBe(2);
   });
 
-  it(
-    'fails the export of a re-created namespace, and names the earlier revision',
-    inFull,
-    async () => {
-      const namespace = '/registry/namespaces/shop';
-      await put(namespace, storedValue(namespace));
-      const revision = (await put(SETTINGS, storedValue(SETTINGS))).header?.revision;
-      await remove('/registry/');
-      await put(namespace, storedValue(namespace));
-      const { code, stdout, stderr } = await keys('manifests', '-n', 'shop');
-      expect([code, namesIn(stdout)]).toEqual([1, ['Namespace shop']]);
-      expect(stdout).toContain(`#   ${SETTINGS} (last at revision ${revision})`);
-      expect(stderr).toContain(`--rev ${revision} for the state before the deletion`);
-      for (const scope of [
-        `-n shop --rev ${revision}`,
-        '-n shop --deleted',
-        '--kind cm',
-        '--prefix /registry/c',
-      ]) {
-        const recovered = await keys('manifests', ...scope.split(' '));
-        expect([recovered.code, namesIn(recovered.stdout).at(-1)], scope).toEqual([
-          0,
-          'ConfigMap settings',
-        ]);
-      }
-    },
-  );
+  it('fails the export of a re-created namespace, and names the earlier revision', async () => {
+    const namespace = '/registry/namespaces/shop';
+    await put(namespace, storedValue(namespace));
+    const revision = (await put(SETTINGS, storedValue(SETTINGS))).header?.revision;
+    await remove('/registry/');
+    await put(namespace, storedValue(namespace));
+    const { code, stdout, stderr } = await keys('manifests', '-n', 'shop');
+    expect([code, namesIn(stdout)]).toEqual([1, ['Namespace shop']]);
+    expect(stdout).toContain(`#   ${SETTINGS} (last at revision ${revision})`);
+    expect(stderr).toContain(`--rev ${revision} for the state before the deletion`);
+    for (const scope of [
+      `-n shop --rev ${revision}`,
+      '-n shop --deleted',
+      '--kind cm',
+      '--prefix /registry/c',
+    ]) {
+      const recovered = await keys('manifests', ...scope.split(' '));
+      expect([recovered.code, namesIn(recovered.stdout).at(-1)], scope).toEqual([
+        0,
+        'ConfigMap settings',
+      ]);
+    }
+  });
 
-  it('adds no namespace or definition from a snapshot unless requested', inFull, async () => {
+  it('adds no namespace or definition from a snapshot unless requested', async () => {
     await fillStore(servers.etcd);
     const name = 'widgets.example.com';
     const definition = {
@@ -435,7 +431,7 @@ describe.skipIf(!hasEtcd)('an export of Kubernetes objects', () => {
     );
   });
 
-  it('notes a damaged snapshot in the file and the report', inFull, async () => {
+  it('notes a damaged snapshot in the file and the report', async () => {
     await put(SETTINGS, storedValue(SETTINGS));
     const [snapshot, file] = [join(dir, 'damaged.db'), join(dir, 'damaged.yaml')];
     etcdctl([servers.member.clientUrl], 'snapshot', 'save', snapshot);
@@ -448,28 +444,24 @@ describe.skipIf(!hasEtcd)('an export of Kubernetes objects', () => {
     expect(readFileSync(file, 'utf8')).toContain('# The snapshot is damaged');
   });
 
-  it(
-    'notes a partly searched history, and fails if deleted objects are wanted',
-    inFull,
-    async () => {
-      await put(SETTINGS, storedValue(SETTINGS));
-      // Reaching the real limit takes 50,000 writes.
-      const search = vi
-        .spyOn(replay, 'replayDeletions')
-        .mockResolvedValue({ compactedAt: 0, since: 2, isComplete: false });
-      onTestFinished(() => search.mockRestore());
-      expect(await keys('manifests', '-n', 'shop')).toMatchObject({
-        code: 0,
-        stdout: expect.stringContaining('# The history could not be searched completely'),
-      });
-      expect(await keys('manifests', '-n', 'shop', '--deleted')).toMatchObject({
-        code: 1,
-        stdout: expect.stringContaining('# Skipped any deleted objects'),
-      });
-    },
-  );
+  it('notes a partly searched history, and fails if deleted objects are wanted', async () => {
+    await put(SETTINGS, storedValue(SETTINGS));
+    // Reaching the real limit takes 50,000 writes.
+    const search = vi
+      .spyOn(replay, 'replayDeletions')
+      .mockResolvedValue({ compactedAt: 0, since: 2, isComplete: false });
+    onTestFinished(() => search.mockRestore());
+    expect(await keys('manifests', '-n', 'shop')).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('# The history could not be searched completely'),
+    });
+    expect(await keys('manifests', '-n', 'shop', '--deleted')).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('# Skipped any deleted objects'),
+    });
+  });
 
-  it('fails an export and lists the objects that belong to other API servers', inFull, async () => {
+  it('fails an export and lists the objects that belong to other API servers', async () => {
     await put('/kubernetes.io/configmaps/shop/settings', storedValue(SETTINGS));
     const route = envelope(
       'route.openshift.io/v1',

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Checks the steps and Helm records of an export without Kubernetes. helm-recovery.server.test.ts runs them for real. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

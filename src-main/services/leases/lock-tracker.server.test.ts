@@ -1,3 +1,4 @@
+// @module-tag full
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { EtcdConnection } from '#remote/connection.ts';

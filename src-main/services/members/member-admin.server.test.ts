@@ -1,3 +1,4 @@
+// @module-tag full
 /** Tests adding and removing local etcd members, including an app exit between two steps. */
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -9,7 +10,6 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { type NodeDefinition, readDefinition, writeDefinition } from '#supervisor/definition.ts';
 import { clientUrl, peerUrl } from '#supervisor/layout.ts';
-import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
 import { openApp, TestClient } from '../testing/client.ts';
 import { addMember, removeMember } from '../testing/members.ts';
@@ -128,7 +128,7 @@ describe.skipIf(!hasEtcd)('member administration of a local cluster', () => {
     await listWhere(allUp(3));
   });
 
-  it('transfers the leadership in handOver only if the node is the leader', inFull, async () => {
+  it('transfers the leadership in handOver only if the node is the leader', async () => {
     const { members, leaderId } = await listWhere(allUp(3));
     const named = (isLeader: boolean) =>
       members.find(({ id }) => (id === leaderId) === isLeader)?.name ?? '';
@@ -150,7 +150,7 @@ describe.skipIf(!hasEtcd)('member administration of a local cluster', () => {
     expect((await definition()).nodes).toHaveLength(3);
   });
 
-  it('refuses to move the leadership to a member that was killed', inFull, async () => {
+  it('refuses to move the leadership to a member that was killed', async () => {
     const { members, leaderId } = await listWhere(allUp(3));
     const { id = '', name = '' } = members.find((member) => member.id !== leaderId) ?? {};
     await client.call('nodes.kill', { clusterId, node: name });
@@ -168,18 +168,14 @@ describe.skipIf(!hasEtcd)('member administration of a local cluster', () => {
     expect((await listWhere((table) => table.leaderId === target)).leaderId).toBe(target);
   });
 
-  it(
-    'drops a node that was saved in the definition but never added to the cluster',
-    inFull,
-    async () => {
-      const node = await joining();
-      await reopenWith((nodes) => [...nodes, node]);
-      await listWhere(allUp(3));
-      expect((await definition()).nodes.map((other) => other.name)).toEqual(['n1', 'n2', 'n3']);
-    },
-  );
+  it('drops a node that was saved in the definition but never added to the cluster', async () => {
+    const node = await joining();
+    await reopenWith((nodes) => [...nodes, node]);
+    await listWhere(allUp(3));
+    expect((await definition()).nodes.map((other) => other.name)).toEqual(['n1', 'n2', 'n3']);
+  });
 
-  it('starts a node that was added and never started', inFull, async () => {
+  it('starts a node that was added and never started', async () => {
     const node = await joining();
     const [first] = (await definition()).nodes as [NodeDefinition];
     const etcd = new EtcdConnection([clientUrl(first)]);
@@ -191,27 +187,23 @@ describe.skipIf(!hasEtcd)('member administration of a local cluster', () => {
     expect((await definition()).nodes.some((other) => other.change !== undefined)).toBe(false);
   });
 
-  it(
-    'keeps a node whose removal was interrupted, and drops one that the cluster removed',
-    inFull,
-    async () => {
-      const mark = (name: string) => (nodes: NodeDefinition[]) =>
-        nodes.map((node) =>
-          node.name === name ? { ...node, change: 'removingWithData' as const } : node,
-        );
-      await reopenWith(mark('n3'));
-      const table = await listWhere(allUp(3));
-      expect((await definition()).nodes.some((other) => other.change !== undefined)).toBe(false);
+  it('keeps a node whose removal was interrupted, and drops one that the cluster removed', async () => {
+    const mark = (name: string) => (nodes: NodeDefinition[]) =>
+      nodes.map((node) =>
+        node.name === name ? { ...node, change: 'removingWithData' as const } : node,
+      );
+    await reopenWith(mark('n3'));
+    const table = await listWhere(allUp(3));
+    expect((await definition()).nodes.some((other) => other.change !== undefined)).toBe(false);
 
-      const [first] = (await definition()).nodes as [NodeDefinition];
-      const etcd = new EtcdConnection([clientUrl(first)]);
-      const n3 = table.members.find((member) => member.name === 'n3')?.id ?? '';
-      await removeMember(etcd, BigInt(`0x${n3}`));
-      etcd.dispose();
-      await reopenWith(mark('n3'));
-      await listWhere(allUp(2));
-      expect((await definition()).nodes.map((node) => node.name)).toEqual(['n1', 'n2']);
-      expect(existsSync(join(clusterDir(), 'nodes', 'n3'))).toBe(false);
-    },
-  );
+    const [first] = (await definition()).nodes as [NodeDefinition];
+    const etcd = new EtcdConnection([clientUrl(first)]);
+    const n3 = table.members.find((member) => member.name === 'n3')?.id ?? '';
+    await removeMember(etcd, BigInt(`0x${n3}`));
+    etcd.dispose();
+    await reopenWith(mark('n3'));
+    await listWhere(allUp(2));
+    expect((await definition()).nodes.map((node) => node.name)).toEqual(['n1', 'n2']);
+    expect(existsSync(join(clusterDir(), 'nodes', 'n3'))).toBe(false);
+  });
 });

@@ -1,4 +1,5 @@
 /** A call for one member reaches that member, even through a gateway or proxy. */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { TestFront } from '#remote/testing/front.ts';
 import { TestCluster, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import type { App } from '../app/app.ts';
 import { openApp, TestClient } from '../testing/client.ts';
 import { addMember } from '../testing/members.ts';
@@ -73,23 +75,30 @@ describe.skipIf(!hasEtcd)('MemberClient', () => {
     await expect(unseen).rejects.toMatchObject({ code: 'Unavailable' });
   });
 
-  it('compares the hash of each member, and reports none for one that never started', async () => {
-    await addMember(etcd, `http://${await closedEndpoint()}`, 'learner');
-    const dir = await mkdtemp(join(tmpdir(), 'raftdeck-hashes-'));
-    let app: App | undefined;
-    try {
-      app = await openApp(dir);
-      const client = new TestClient(app);
-      const endpoints = members.map(({ clientUrl }) => clientUrl);
-      const { id: clusterId } = await client.call('clusters.addRemote', { name: 'far', endpoints });
-      await client.overviewWhere(clusterId, ({ nodes }) => nodes.length === 4, 'all are known');
-      const { members: rows, verdict } = await client.call('storage.hashes', { clusterId });
-      expect(verdict).toBe('equal');
-      expect(rows.filter(({ hash }) => hash !== null)).toHaveLength(3);
-      expect(rows.filter(({ hash }) => hash === null)).toMatchObject([{ missing: 'notStarted' }]);
-    } finally {
-      await app?.close();
-      await rm(dir, { recursive: true, force: true });
-    }
-  });
+  it(
+    'compares the hash of each member, and reports none for one that never started',
+    inFull,
+    async () => {
+      await addMember(etcd, `http://${await closedEndpoint()}`, 'learner');
+      const dir = await mkdtemp(join(tmpdir(), 'raftdeck-hashes-'));
+      let app: App | undefined;
+      try {
+        app = await openApp(dir);
+        const client = new TestClient(app);
+        const endpoints = members.map(({ clientUrl }) => clientUrl);
+        const { id: clusterId } = await client.call('clusters.addRemote', {
+          name: 'far',
+          endpoints,
+        });
+        await client.overviewWhere(clusterId, ({ nodes }) => nodes.length === 4, 'all are known');
+        const { members: rows, verdict } = await client.call('storage.hashes', { clusterId });
+        expect(verdict).toBe('equal');
+        expect(rows.filter(({ hash }) => hash !== null)).toHaveLength(3);
+        expect(rows.filter(({ hash }) => hash === null)).toMatchObject([{ missing: 'notStarted' }]);
+      } finally {
+        await app?.close();
+        await rm(dir, { recursive: true, force: true });
+      }
+    },
+  );
 });

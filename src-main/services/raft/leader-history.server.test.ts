@@ -46,7 +46,7 @@ async function leaderChanges({ clientUrl }: TestMember): Promise<number> {
 const leaderEvents = ({ events }: ClusterOverview) =>
   events.filter(({ kind }) => /leader/i.test(kind));
 
-test.skipIf(!hasEtcd)('reports no election for a leader that was only frozen', async () => {
+test.skipIf(!hasEtcd)('reports no election for a leader that was only frozen', inFull, async () => {
   const { etcds, overviewWhen, first, raftEvents } = await observe(1);
   const etcd = etcds[0] as TestMember;
   etcd.signal('SIGSTOP');

@@ -1,3 +1,4 @@
+// @module-tag full
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { prefixEnd } from '#base/bytes.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
@@ -8,7 +9,6 @@ import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { type Engine, startMember, type TestMember } from '#test/support/cluster.ts';
-import { inFull } from '#test/support/full.ts';
 import { FIRST_FAILURE_MS, TTL_SECONDS } from './activity.ts';
 import { SampleApplication, type SampleOptions, STEP_MS } from './application.ts';
 import { describeCompany, LOCK_NAME } from './company.ts';
@@ -80,7 +80,7 @@ async function start(): Promise<void> {
 }
 
 describe('the sample application on our node', () => defineTests('raftdeck'));
-describe.skipIf(!hasEtcd)('the sample application on etcd', inFull, () => defineTests('etcd'));
+describe.skipIf(!hasEtcd)('the sample application on etcd', () => defineTests('etcd'));
 
 function defineTests(engine: Engine): void {
   beforeAll(async () => {
@@ -144,7 +144,7 @@ function defineTests(engine: Engine): void {
     expect([await textOf(CHANGING), await textOf(HEARTBEAT)]).toEqual([edited, 'mine']);
   });
 
-  it('does not revoke one of its leases if the user has attached a key', inFull, async () => {
+  it('does not revoke one of its leases if the user has attached a key', async () => {
     await start();
     const [lease = 0n] = await leaseIds();
     await put('/mine', '', lease);
@@ -152,24 +152,20 @@ function defineTests(engine: Engine): void {
     expect([await names(), await leaseIds()]).toEqual([['/mine'], [lease]]);
   });
 
-  it(
-    'finds its keys and leases after a restart of the app, and resumes or removes them',
-    inFull,
-    async () => {
-      await start();
-      const leases = await leaseIds();
-      open();
-      await until('the keys are found', () => sample.status?.state === 'stopped');
-      const version = await versionOf(HEARTBEAT);
-      await sample.start();
-      await runUntil('it writes again', async () => (await versionOf(HEARTBEAT)) > version);
-      expect(await leaseIds()).toEqual(leases);
+  it('finds its keys and leases after a restart of the app, and resumes or removes them', async () => {
+    await start();
+    const leases = await leaseIds();
+    open();
+    await until('the keys are found', () => sample.status?.state === 'stopped');
+    const version = await versionOf(HEARTBEAT);
+    await sample.start();
+    await runUntil('it writes again', async () => (await versionOf(HEARTBEAT)) > version);
+    expect(await leaseIds()).toEqual(leases);
 
-      open();
-      await sample.stop();
-      expect([await names(), await leaseIds()]).toEqual([[], []]);
-    },
-  );
+    open();
+    await sample.stop();
+    expect([await names(), await leaseIds()]).toEqual([[], []]);
+  });
 
   it('gives an instance another lease if its name is taken', async () => {
     // The first two draws give both instances of a service the same name.
@@ -183,7 +179,7 @@ function defineTests(engine: Engine): void {
     expect(await leaseIds()).toEqual([first.id, second.id].sort());
   });
 
-  it('does not take a copy of its keys for its own', inFull, async () => {
+  it('does not take a copy of its keys for its own', async () => {
     await start();
     const copies = await Promise.all([MARKER_KEY, SETTING].map((key) => readKey(etcd, key)));
     await sample.stop();
@@ -194,7 +190,7 @@ function defineTests(engine: Engine): void {
     expect(await names()).toEqual([SETTING, MARKER_KEY]);
   });
 
-  it('ends when its marker is deleted, and leaves the other keys to the user', inFull, async () => {
+  it('ends when its marker is deleted, and leaves the other keys to the user', async () => {
     await start();
     await remove(MARKER_KEY);
     await runUntil('it has ended', () => sample.status === null);
@@ -205,45 +201,37 @@ function defineTests(engine: Engine): void {
     ['readOnly', { isReadOnly: true }],
     ['space', { isNearlyFull: true }],
     ['unavailable', { isRunning: false }],
-  ] as const)(
-    'writes nothing during a pause for "%s", and resumes',
-    inFull,
-    async (reason, change) => {
-      await start();
-      const before = { ...facts };
-      Object.assign(facts, change);
-      await pausedFor(reason);
-      const paused = await revision();
-      await runRounds(2);
-      expect(await revision()).toBe(paused);
-      Object.assign(facts, before);
-      await runUntil('it writes again', async () => (await revision()) > paused);
-    },
-  );
+  ] as const)('writes nothing during a pause for "%s", and resumes', async (reason, change) => {
+    await start();
+    const before = { ...facts };
+    Object.assign(facts, change);
+    await pausedFor(reason);
+    const paused = await revision();
+    await runRounds(2);
+    expect(await revision()).toBe(paused);
+    Object.assign(facts, before);
+    await runUntil('it writes again', async () => (await revision()) > paused);
+  });
 
-  it(
-    'stops writing at the limit of its history without compacting, and resumes after a compaction',
-    inFull,
-    async () => {
-      const first = (await put('/mine', 'old')).header?.revision ?? 0;
-      await put('/mine', 'new');
-      open({ maxRevisions: 75 });
-      await start();
-      await pausedFor('history');
-      const paused = await revision();
-      expect(paused - first).toBeGreaterThan(75);
-      expect(paused - first).toBeLessThan(90);
-      await runRounds(2);
-      expect(await revision()).toBe(paused);
-      const past = await etcd.range({ key: Buffer.from('/mine'), revision: first });
-      expect(past.kvs[0]?.value.toString()).toBe('old');
+  it('stops writing at the limit of its history without compacting, and resumes after a compaction', async () => {
+    const first = (await put('/mine', 'old')).header?.revision ?? 0;
+    await put('/mine', 'new');
+    open({ maxRevisions: 75 });
+    await start();
+    await pausedFor('history');
+    const paused = await revision();
+    expect(paused - first).toBeGreaterThan(75);
+    expect(paused - first).toBeLessThan(90);
+    await runRounds(2);
+    expect(await revision()).toBe(paused);
+    const past = await etcd.range({ key: Buffer.from('/mine'), revision: first });
+    expect(past.kvs[0]?.value.toString()).toBe('old');
 
-      await etcd.compact({ revision: paused, physical: false });
-      await runUntil('it writes again', async () => (await revision()) > paused);
-    },
-  );
+    await etcd.compact({ revision: paused, physical: false });
+    await runUntil('it writes again', async () => (await revision()) > paused);
+  });
 
-  it('pauses on a full database, and can still be removed from it', inFull, async () => {
+  it('pauses on a full database, and can still be removed from it', async () => {
     await start();
     const memberID = (await etcd.status(server.clientUrl)).header?.memberId ?? 0n;
     const alarm = { memberID, alarm: AlarmType.NOSPACE };
@@ -259,7 +247,7 @@ function defineTests(engine: Engine): void {
     }
   });
 
-  it('hands the lock to the oldest waiter', inFull, async () => {
+  it('hands the lock to the oldest waiter', async () => {
     await start();
     const queue = async () =>
       (await range(LOCK_NAME)).kvs
@@ -269,7 +257,7 @@ function defineTests(engine: Engine): void {
     await runUntil('the lock has changed hands', async () => (await queue())[0] === waiter);
   });
 
-  it('lets one instance expire within the first minute, and replaces it', inFull, async () => {
+  it('lets one instance expire within the first minute, and replaces it', async () => {
     expect(FIRST_FAILURE_MS + TTL_SECONDS * 1_000).toBeLessThan(60_000);
     open({ ttlSeconds: 6 });
     await start();

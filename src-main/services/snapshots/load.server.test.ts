@@ -139,7 +139,7 @@ const SERVERS: [name: string, binary: string | undefined, isAvailable: boolean][
 ];
 
 for (const [i, [name, binary, isAvailable]] of SERVERS.entries()) {
-  describe.skipIf(!hasEtcd || !isAvailable)(name, i < 2 ? {} : inFull, () => {
+  describe.skipIf(!hasEtcd || !isAvailable)(name, i === 0 ? {} : inFull, () => {
     test('a loaded snapshot responds like the live server, and rejects writes', async () => {
       const member = await start(binary);
       const live = member.client;

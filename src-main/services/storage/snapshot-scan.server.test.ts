@@ -1,3 +1,4 @@
+// @module-tag full
 /** Compares the scan of a downloaded copy with the scan of the etcd that it came from. */
 import { tmpdir } from 'node:os';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -8,7 +9,6 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { putPairs } from '#test/bench/put-pairs.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { inFull } from '#test/support/full.ts';
 import { Cluster, type EquippedCluster } from '../clusters/cluster.ts';
 import { lastItem } from '../testing/last-item.ts';
 import { PartialUsage } from './partial-usage.ts';
@@ -101,39 +101,35 @@ describe.skipIf(!hasEtcd)('a copy of a store', () => {
     await expect(opening).rejects.toMatchObject({ name: 'AbortError' });
   });
 
-  it(
-    'leaves the writes and the time of its download out of the overhead and the write rate',
-    inFull,
-    async () => {
-      const { etcd, monitor, storage } = cluster;
-      const putLarge = (i: number) => member.client.put(`/later/${i}`, 'v'.repeat(LARGE_BYTES));
-      // This history is too large to replay, so the scan downloads a snapshot.
-      for (let i = 0; i < 170; i++) await putLarge(i);
-      const { revision, atMs } = await monitor.freshOverview();
-      let downloadMs = 0;
-      const overview = monitor.overview.bind(monitor);
-      const clockSpy = vi.spyOn(monitor, 'overview');
-      clockSpy.mockImplementation(() => ({ ...overview(), atMs: atMs + downloadMs }));
-      onTestFinished(() => clockSpy.mockRestore());
-      const usage = new UsageInspector({
-        etcd,
-        monitor,
-        clock: systemClock,
-        openCopy: async (...request) => {
-          const copy = await storage.openCopy(...request);
-          for (let i = 0; i < 30; i++) await putLarge(i);
-          downloadMs = 240_000;
-          return copy;
-        },
-        timeline: () => [{ atMs: atMs - 60_000, revision: (revision ?? 0) - 10 }],
-        user: () => null,
-        isInUseStale: () => false,
-      });
-      const input = { clusterId: 'far', prefix: new Uint8Array() };
-      await lastItem<ScanProgress>((sink) => usage.open({ ...input, ifExpensive: 'copy' }, sink));
-      const { scan } = usage.report({ ...input, order: 'bytes', limit: 1 }) ?? {};
-      expect([downloadMs, scan?.observedMs]).toEqual([240_000, 60_000]);
-      expect(scan?.file?.overheadBytes).toBeLessThan(10 * LARGE_BYTES);
-    },
-  );
+  it('leaves the writes and the time of its download out of the overhead and the write rate', async () => {
+    const { etcd, monitor, storage } = cluster;
+    const putLarge = (i: number) => member.client.put(`/later/${i}`, 'v'.repeat(LARGE_BYTES));
+    // This history is too large to replay, so the scan downloads a snapshot.
+    for (let i = 0; i < 170; i++) await putLarge(i);
+    const { revision, atMs } = await monitor.freshOverview();
+    let downloadMs = 0;
+    const overview = monitor.overview.bind(monitor);
+    const clockSpy = vi.spyOn(monitor, 'overview');
+    clockSpy.mockImplementation(() => ({ ...overview(), atMs: atMs + downloadMs }));
+    onTestFinished(() => clockSpy.mockRestore());
+    const usage = new UsageInspector({
+      etcd,
+      monitor,
+      clock: systemClock,
+      openCopy: async (...request) => {
+        const copy = await storage.openCopy(...request);
+        for (let i = 0; i < 30; i++) await putLarge(i);
+        downloadMs = 240_000;
+        return copy;
+      },
+      timeline: () => [{ atMs: atMs - 60_000, revision: (revision ?? 0) - 10 }],
+      user: () => null,
+      isInUseStale: () => false,
+    });
+    const input = { clusterId: 'far', prefix: new Uint8Array() };
+    await lastItem<ScanProgress>((sink) => usage.open({ ...input, ifExpensive: 'copy' }, sink));
+    const { scan } = usage.report({ ...input, order: 'bytes', limit: 1 }) ?? {};
+    expect([downloadMs, scan?.observedMs]).toEqual([240_000, 60_000]);
+    expect(scan?.file?.overheadBytes).toBeLessThan(10 * LARGE_BYTES);
+  });
 });

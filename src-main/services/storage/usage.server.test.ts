@@ -1,3 +1,4 @@
+// @module-tag full
 /** Checks the usage scan against known workloads on real servers. */
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '#base/clock.ts';
@@ -6,7 +7,6 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { type ClusterOptions, removeDir, startMember, tempDir } from '#test/support/cluster.ts';
 import { builtEtcd } from '#test/support/etcd-versions.ts';
-import { inFull } from '#test/support/full.ts';
 import { hasPostgres } from '#test/support/postgres.ts';
 import { bytes, openApp, TestClient, text } from '../testing/client.ts';
 import { addVersion, emptyTotals } from './usage-totals.ts';
@@ -123,11 +123,11 @@ async function explainsKnownWorkload(options: ClusterOptions): Promise<void> {
 
 describe('one key with 60 large versions among 18 MiB of other keys', () => {
   it.runIf(hasEtcd)('is found on etcd', () => explainsKnownWorkload({ engine: 'etcd' }));
-  it('is found on a Raftdeck node', inFull, () => explainsKnownWorkload({ engine: 'raftdeck' }));
-  it.runIf(LATEST)('is found on etcd 3.7', inFull, () =>
+  it('is found on a Raftdeck node', () => explainsKnownWorkload({ engine: 'raftdeck' }));
+  it.runIf(LATEST)('is found on etcd 3.7', () =>
     explainsKnownWorkload({ engine: 'etcd', command: [LATEST ?? ''] }),
   );
-  it.runIf(hasPostgres)('is found on a database', inFull, () =>
+  it.runIf(hasPostgres)('is found on a database', () =>
     explainsKnownWorkload({ engine: 'database' }),
   );
 });
@@ -135,7 +135,7 @@ describe('one key with 60 large versions among 18 MiB of other keys', () => {
 describe.each(['raftdeck', 'etcd'] as const)('a scan of %s', (engine) => {
   beforeEach(({ skip }) => skip(engine === 'etcd' && !hasEtcd));
 
-  it('handles an empty store, a prefix, a compaction and a cancellation', inFull, async () => {
+  it('handles an empty store, a prefix, a compaction and a cancellation', async () => {
     const { etcd, put, scan } = await start({ engine });
     expect(await scan()).toEqual(emptyTotals());
     for (const key of ['/a/1', '/a/1', '/a/2']) await put(key, 100);
@@ -168,22 +168,18 @@ describe.each(['raftdeck', 'etcd'] as const)('a scan of %s', (engine) => {
     expect(await scan({ isPaced: true, clock })).toMatchObject({ keys: 5, historyBytes: 0 });
   });
 
-  it(
-    'counts each version once in a long history and in a fragmented revision',
-    inFull,
-    async () => {
-      const { etcd, put, scan } = await start({ engine });
-      const write = async (writer: number) => {
-        for (let i = 0; i < 90; i++) await put(`/${writer}/${i % 30}`.padEnd(700, 'k'), 800);
-      };
-      await Promise.all(Array.from({ length: 100 }, (_, writer) => write(writer)));
-      await etcd.deleteRange({ key: Buffer.from('/'), rangeEnd: Buffer.from('0') });
-      const historyBytes = 9_000 * 800 + 3_000 * 700;
-      expect(await scan({ isPaced: true })).toMatchObject({
-        keys: 0,
-        versions: 12_000,
-        historyBytes,
-      });
-    },
-  );
+  it('counts each version once in a long history and in a fragmented revision', async () => {
+    const { etcd, put, scan } = await start({ engine });
+    const write = async (writer: number) => {
+      for (let i = 0; i < 90; i++) await put(`/${writer}/${i % 30}`.padEnd(700, 'k'), 800);
+    };
+    await Promise.all(Array.from({ length: 100 }, (_, writer) => write(writer)));
+    await etcd.deleteRange({ key: Buffer.from('/'), rangeEnd: Buffer.from('0') });
+    const historyBytes = 9_000 * 800 + 3_000 * 700;
+    expect(await scan({ isPaced: true })).toMatchObject({
+      keys: 0,
+      versions: 12_000,
+      historyBytes,
+    });
+  });
 });

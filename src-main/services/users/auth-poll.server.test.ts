@@ -1,3 +1,4 @@
+// @module-tag full
 /** Tests the poll of Users and roles while another client enables authentication. */
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';

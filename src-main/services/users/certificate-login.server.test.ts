@@ -1,3 +1,4 @@
+// @module-tag full
 /** Tests enabling authentication through a connection that uses a client certificate. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';

@@ -1,8 +1,8 @@
+// @module-tag full
 /** Every `users.*` call that changes a cluster, with each fault at each of its requests. */
 import { describe, expect, it } from 'vitest';
 import { USER_CALLS } from '#contract/users/users.ts';
 import { AuthService } from '#proto/etcd/auth.ts';
-import { inFull } from '#test/support/full.ts';
 import { AuthRig, permission, SERVERS } from './testing/auth-rig.ts';
 import type { Fault } from './testing/faulty-proxy.ts';
 
@@ -181,7 +181,7 @@ for (const [server, options, command] of SERVERS) {
         await run(one, 'ignored', (await run(one)) - 1);
       });
 
-      it(`${one.call} ${one.when} handles each fault at each request`, inFull, async () => {
+      it(`${one.call} ${one.when} handles each fault at each request`, async () => {
         const writes = await run(one);
         for (const fault of ['ignored', 'lost request', 'lost response'] as const) {
           for (let at = 0; at < writes; at++) await run(one, fault, at);

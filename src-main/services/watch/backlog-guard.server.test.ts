@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { type Clock, systemClock } from '#base/clock.ts';
 import { expectToCross } from '#base/testing/thresholds.ts';

@@ -1,9 +1,11 @@
 /** Runs the copied commands in real shells against a real etcd. */
+
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { findProgram } from '#test/support/programs/find.ts';
 import { utf8Encode as bytes } from '../bytes.ts';
 import type { KeyAction } from './actions.ts';
@@ -56,7 +58,7 @@ describe.skipIf(!hasEtcd)('a copied etcdctl command', () => {
 
   describe.each(['bash', 'zsh', 'powershell'] as const)('from %s', (shell) => {
     const program = findProgram(shell) ?? '';
-    it.skipIf(program === '')('writes any bytes', () => {
+    it.skipIf(program === '')('writes any bytes', inFull, () => {
       const name = `/${shell}/it's "so" \`date\` $(date) !! \\`;
       const values = [bytes('{"a": "b c\\\\"}'), Uint8Array.from({ length: 256 }, (_, i) => i)];
       for (const value of values) {

@@ -58,30 +58,34 @@ async function snapshotOf(member: TestMember): Promise<string> {
   return file;
 }
 
-it('permissions survive a crash, no file or log contains a password, and no token is logged', async () => {
-  const member = await secured('raftdeck', ['--log-level', 'debug']);
-  const caller = new AnyCaller(member.address);
-  const token = await logIn(caller, 'root');
-  await caller.outcome(AuthService.authenticate, { name: 'root', password: `not ${PASSWORD}` });
-  // The member expires leases itself, independently of any login.
-  await caller.call(LeaseService.leaseGrant, { ID: 5n, TTL: 1 }, token);
-  const key = bytes('leased');
-  await caller.call(KVService.put, PutRequest.fromPartial({ key, lease: 5n }), token);
-  const left = () => caller.call(KVService.range, RangeRequest.fromPartial({ key }), token);
-  await until('the lease expires', async () => (await left())?.count === 0 || undefined);
-  caller.close();
-  const { stderr } = member.process;
-  await member.kill();
-  await member.start();
-  await expectSecured(member);
-  expect(stderr).toContain('serving clients');
-  const files = readdirSync(member.dataDir, { recursive: true, withFileTypes: true });
-  const kept = files
-    .filter((file) => file.isFile())
-    .map((file) => readFileSync(join(file.parentPath, file.name), 'latin1'));
-  for (const text of [stderr, ...kept]) expect(text.includes(PASSWORD)).toBe(false);
-  expect(stderr).not.toContain(token.split('.')[0]);
-});
+it(
+  'permissions survive a crash, no file or log contains a password, and no token is logged',
+  inFull,
+  async () => {
+    const member = await secured('raftdeck', ['--log-level', 'debug']);
+    const caller = new AnyCaller(member.address);
+    const token = await logIn(caller, 'root');
+    await caller.outcome(AuthService.authenticate, { name: 'root', password: `not ${PASSWORD}` });
+    // The member expires leases itself, independently of any login.
+    await caller.call(LeaseService.leaseGrant, { ID: 5n, TTL: 1 }, token);
+    const key = bytes('leased');
+    await caller.call(KVService.put, PutRequest.fromPartial({ key, lease: 5n }), token);
+    const left = () => caller.call(KVService.range, RangeRequest.fromPartial({ key }), token);
+    await until('the lease expires', async () => (await left())?.count === 0 || undefined);
+    caller.close();
+    const { stderr } = member.process;
+    await member.kill();
+    await member.start();
+    await expectSecured(member);
+    expect(stderr).toContain('serving clients');
+    const files = readdirSync(member.dataDir, { recursive: true, withFileTypes: true });
+    const kept = files
+      .filter((file) => file.isFile())
+      .map((file) => readFileSync(join(file.parentPath, file.name), 'latin1'));
+    for (const text of [stderr, ...kept]) expect(text.includes(PASSWORD)).toBe(false);
+    expect(stderr).not.toContain(token.split('.')[0]);
+  },
+);
 
 it.skipIf(!has('etcd'))(
   'JWTs signed by etcd are accepted by Raftdeck, and vice versa',

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Every call, sent to a node whose copy of the state is behind the cluster's in one way or another. */
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -10,7 +11,6 @@ import { ClusterService, KVService, MaintenanceService, PutRequest } from '#prot
 import { FaultLabService, FaultSet } from '#proto/raftdeck/inspect.ts';
 import { type ClusterOptions, TestCluster, type TestMember } from '../../support/cluster.ts';
 import { builtEtcd } from '../../support/etcd-versions.ts';
-import { inFull } from '../../support/full.ts';
 import { hasPostgres } from '../../support/postgres.ts';
 import { AnyCaller, type Method } from './caller.ts';
 import { CALLS, type Call, type Kind, type Login } from './every-call.ts';
@@ -150,19 +150,13 @@ async function expectJoinerWaits(isLearner: boolean): Promise<void> {
 
 test('a joining voter serves only probes until it has the state', () => expectJoinerWaits(false));
 
-test('a joining learner serves only probes until it has the state', inFull, () =>
-  expectJoinerWaits(true),
-);
+test('a joining learner serves only probes until it has the state', () => expectJoinerWaits(true));
 
-test(
-  'a founding member that has never met the others serves only probes and its status',
-  inFull,
-  async () => {
-    const late = (await prepare({ count: 3 })).at(0);
-    await late.run().process.waitForLog('serving clients');
-    await expectServes(late, ['probe', 'status']);
-  },
-);
+test('a founding member that has never met the others serves only probes and its status', async () => {
+  const late = (await prepare({ count: 3 })).at(0);
+  await late.run().process.waitForLog('serving clients');
+  await expectServes(late, ['probe', 'status']);
+});
 
 test('a restarted member without a quorum serves only probes, its status and stale reads', async () => {
   const cluster = await start({ count: 2 });
@@ -200,7 +194,6 @@ test.for([
   ['leader', 'a role is revoked'],
 ] as const)(
   'a %s that is partitioned while %s does not authorize calls that need current state',
-  inFull,
   async ([role, change]) => {
     const cluster = await start({ count: 3 });
     const leader = await cluster.leader();
@@ -222,7 +215,7 @@ test.for([
   },
 );
 
-test('a follower that lags behind a change of password rejects the old login', inFull, async () => {
+test('a follower that lags behind a change of password rejects the old login', async () => {
   const slow = ['--election-timeout', '10000', '--heartbeat-interval', '100'];
   const cluster = await start({ count: 3, flags: [...FLAGS, ...slow] });
   const leader = await cluster.leader();
@@ -236,7 +229,7 @@ test('a follower that lags behind a change of password rejects the old login', i
   expect(allowed).toEqual([]);
 });
 
-test('a member that was down while auth was enabled rejects anonymous calls', inFull, async () => {
+test('a member that was down while auth was enabled rejects anonymous calls', async () => {
   const cluster = await start({ count: 3, flags: [...FLAGS, '--snapshot-count', '10'] });
   const leader = await cluster.leader();
   const member = cluster.others(leader)[0] as TestMember;
@@ -249,7 +242,6 @@ test('a member that was down while auth was enabled rejects anonymous calls', in
 
 test.runIf(hasPostgres)(
   'a database-backed node enforces auth right after another node enables it',
-  inFull,
   async () => {
     const cluster = await start({ engine: 'database', count: 2, flags: ['--bcrypt-cost', '4'] });
     const [first, second] = [cluster.at(0), cluster.at(1)];
@@ -269,43 +261,39 @@ test.runIf(hasPostgres)(
   },
 );
 
-test('a member without users still serves a snapshot after it loses quorum', inFull, async () => {
+test('a member without users still serves a snapshot after it loses quorum', async () => {
   const cluster = await start({ count: 2 });
   await cluster.at(1).kill();
   await until('no leader', async () => (await cluster.at(0).client.status()).leader === 0n);
   await expectServes(cluster.at(0), [...RESTARTED, 'running', 'open']);
 });
 
-test.runIf(NEW_ETCD)(
-  'etcd 3.7 without a quorum differs as the manual describes',
-  inFull,
-  async () => {
-    const command = [NEW_ETCD ?? ''] as const;
-    const cluster = await TestCluster.start({
-      engine: 'etcd',
-      count: 2,
-      command,
-      fastElections: true,
-    });
-    onTestFinished(() => cluster.dispose());
-    const [member, other] = [cluster.at(0), cluster.at(1)];
-    await member.client.put('k', 'v');
-    await other.kill();
-    await until('no leader', async () => (await member.client.status()).leader === 0n);
-    const calls = CALLS.filter(({ path }) => path !== undefined && !path.includes('raftdeck'));
-    // etcd also counts a transaction that only compares as serializable.
-    const isLocal = ({ kind, name }: Call) =>
-      !['current', 'login'].includes(kind) || /Txn comparing/.test(name);
-    const allowed = async (some: readonly Call[], ms: number) =>
-      (await decided(member, some, {}, ms)).flatMap(({ name, outcome }) =>
-        outcome === 'ok' ? [name] : [],
-      );
-    const [local, others] = [calls.filter(isLocal), calls.filter((call) => !isLocal(call))];
-    expect(await allowed(local, RESPONSE_MS)).toEqual(local.map(({ name }) => name));
-    expect(await allowed(others, SILENCE_MS)).toEqual([]);
+test.runIf(NEW_ETCD)('etcd 3.7 without a quorum differs as the manual describes', async () => {
+  const command = [NEW_ETCD ?? ''] as const;
+  const cluster = await TestCluster.start({
+    engine: 'etcd',
+    count: 2,
+    command,
+    fastElections: true,
+  });
+  onTestFinished(() => cluster.dispose());
+  const [member, other] = [cluster.at(0), cluster.at(1)];
+  await member.client.put('k', 'v');
+  await other.kill();
+  await until('no leader', async () => (await member.client.status()).leader === 0n);
+  const calls = CALLS.filter(({ path }) => path !== undefined && !path.includes('raftdeck'));
+  // etcd also counts a transaction that only compares as serializable.
+  const isLocal = ({ kind, name }: Call) =>
+    !['current', 'login'].includes(kind) || /Txn comparing/.test(name);
+  const allowed = async (some: readonly Call[], ms: number) =>
+    (await decided(member, some, {}, ms)).flatMap(({ name, outcome }) =>
+      outcome === 'ok' ? [name] : [],
+    );
+  const [local, others] = [calls.filter(isLocal), calls.filter((call) => !isLocal(call))];
+  expect(await allowed(local, RESPONSE_MS)).toEqual(local.map(({ name }) => name));
+  expect(await allowed(others, SILENCE_MS)).toEqual([]);
 
-    await member.kill();
-    await member.run().process.waitForLog('now serving peer/client/metrics');
-    expect(await allowed(calls, SILENCE_MS)).toEqual([]);
-  },
-);
+  await member.kill();
+  await member.run().process.waitForLog('now serving peer/client/metrics');
+  expect(await allowed(calls, SILENCE_MS)).toEqual([]);
+});

@@ -63,27 +63,31 @@ describe.runIf(hasEtcd)('the previous backup', () => {
     expect(await readdir(join(dir, 'to'))).toEqual([basename(file)]);
   });
 
-  it('is kept after a deletion of most keys until that is accepted, but not after leases end', async () => {
-    const ctl = (...args: string[]) => etcdctl('--endpoints', member.address, ...args);
-    const [, lease = ''] = ctl('lease', 'grant', '600').split(' ');
-    for (const name of ['b', 'c', 'd']) await member.client.put(`/gone/${name}`, 'v');
-    for (let i = 0; i < 10; i++) ctl('put', `/leased/${i}`, 'v', '--lease', lease);
-    await backUp(member.address);
-    ctl('lease', 'revoke', lease);
-    const good = await backUp(member.address);
-    expect(good).toMatchObject({ code: 0, keys: 4, deleted: [expect.any(String)] });
+  it(
+    'is kept after a deletion of most keys until that is accepted, but not after leases end',
+    inFull,
+    async () => {
+      const ctl = (...args: string[]) => etcdctl('--endpoints', member.address, ...args);
+      const [, lease = ''] = ctl('lease', 'grant', '600').split(' ');
+      for (const name of ['b', 'c', 'd']) await member.client.put(`/gone/${name}`, 'v');
+      for (let i = 0; i < 10; i++) ctl('put', `/leased/${i}`, 'v', '--lease', lease);
+      await backUp(member.address);
+      ctl('lease', 'revoke', lease);
+      const good = await backUp(member.address);
+      expect(good).toMatchObject({ code: 0, keys: 4, deleted: [expect.any(String)] });
 
-    ctl('del', '--prefix', '/gone/');
-    const kept = { code: 3, deleted: [], warnings: [expect.stringContaining('1 instead of 4')] };
-    expect(await backUp(member.address)).toMatchObject(kept);
-    await rm(join(dir, 'data'), { recursive: true });
-    expect(await backUp(member.address)).toMatchObject(kept);
-    expect(await readdir(join(dir, 'to'))).toContain(basename(good.file));
+      ctl('del', '--prefix', '/gone/');
+      const kept = { code: 3, deleted: [], warnings: [expect.stringContaining('1 instead of 4')] };
+      expect(await backUp(member.address)).toMatchObject(kept);
+      await rm(join(dir, 'data'), { recursive: true });
+      expect(await backUp(member.address)).toMatchObject(kept);
+      expect(await readdir(join(dir, 'to'))).toContain(basename(good.file));
 
-    expect(await backUp(member.address, '--accept-new-history')).toMatchObject({ code: 0 });
-    const { code, file } = await backUp(member.address);
-    expect([code, await readdir(join(dir, 'to'))]).toEqual([0, [basename(file)]]);
-  });
+      expect(await backUp(member.address, '--accept-new-history')).toMatchObject({ code: 0 });
+      const { code, file } = await backUp(member.address);
+      expect([code, await readdir(join(dir, 'to'))]).toEqual([0, [basename(file)]]);
+    },
+  );
 
   it('must be in a folder that still exists', async () => {
     await backUp(member.address);

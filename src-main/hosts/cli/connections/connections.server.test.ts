@@ -88,7 +88,7 @@ describe.skipIf(!hasEtcd)('raftdeck connections', () => {
     expect((await run('connections')).stdout).toBe('');
   });
 
-  it('saves a password only encrypted, and warns if it cannot', async () => {
+  it('saves a password only encrypted, and warns if it cannot', inFull, async () => {
     const password = file('password', Buffer.from('\ufeffsecret\r\n', 'utf16le'));
     const add = `connections add far --endpoints ${locked.clientUrl} --user root`;
     expect((await run(add, { ETCDCTL_PASSWORD: 'wrong' })).code).toBe(1);
@@ -107,7 +107,7 @@ describe.skipIf(!hasEtcd)('raftdeck connections', () => {
     }
   });
 
-  it('takes the missing password of the saved user from its variable', async () => {
+  it('takes the missing password of the saved user from its variable', inFull, async () => {
     await run(`connections add far --endpoints ${locked.clientUrl} --user root:secret`);
     const env = { RAFTDECK_PASSPHRASE_FILE: file('passphrase', 'long enough') };
     expect((await run('connections edit far', env)).code).toBe(2);
@@ -116,16 +116,20 @@ describe.skipIf(!hasEtcd)('raftdeck connections', () => {
     expect((await run('connections test far', env)).code).toBe(0);
   });
 
-  it('saves a missing password that another command is given, if a passphrase is in use', async () => {
-    const env = { RAFTDECK_PASSPHRASE_FILE: file('passphrase', 'long enough') };
-    const access = `--endpoints ${locked.clientUrl} --user root:secret`;
-    await run(`connections add far ${access}`);
-    await run(`connections add other ${access}`, env);
-    expect((await run('keys put /k v --cluster far', env)).code).not.toBe(0);
-    const given = await run('keys put /k v --cluster far --user root:secret', env);
-    expect(given).toMatchObject({ code: 0, stderr: expect.not.stringContaining('Warning') });
-    expect((await run('keys put /k v --cluster far', env)).code).toBe(0);
-  });
+  it(
+    'saves a missing password that another command is given, if a passphrase is in use',
+    inFull,
+    async () => {
+      const env = { RAFTDECK_PASSPHRASE_FILE: file('passphrase', 'long enough') };
+      const access = `--endpoints ${locked.clientUrl} --user root:secret`;
+      await run(`connections add far ${access}`);
+      await run(`connections add other ${access}`, env);
+      expect((await run('keys put /k v --cluster far', env)).code).not.toBe(0);
+      const given = await run('keys put /k v --cluster far --user root:secret', env);
+      expect(given).toMatchObject({ code: 0, stderr: expect.not.stringContaining('Warning') });
+      expect((await run('keys put /k v --cluster far', env)).code).toBe(0);
+    },
+  );
 
   it('exports connections, and imports them into an open app', async () => {
     await run(`connections add far --endpoints ${locked.clientUrl} --user root:secret`);
@@ -144,7 +148,7 @@ describe.skipIf(!hasEtcd)('raftdeck connections', () => {
     ]);
   });
 
-  it('saves, lists, exports and removes --distinct-from', async () => {
+  it('saves, lists, exports and removes --distinct-from', inFull, async () => {
     const at = `--endpoints ${open.clientUrl}`;
     const listed = async (name: string) => {
       const lines = (await run('connections list --json')).stdout.trim().split('\n');

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { closedEndpoint } from '#base/testing/free-ports.ts';
 import { removeDir, startMember, type TestMember, tempDir } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { runInProcess } from '../testing/in-process.ts';
 
 let dataDir: string;
@@ -51,7 +52,7 @@ test('doctor exits with 2 and reports no finding if nothing responds', async () 
   expect(stderr).toContain('refused');
 });
 
-test('doctor names a full database, exits with 1 and writes nothing', async () => {
+test('doctor names a full database, exits with 1 and writes nothing', inFull, async () => {
   const fill = async () => {
     for (let i = 0; ; i++) await member.client.put(`/fill/${i}`, 'v'.repeat(100_000));
   };

@@ -14,6 +14,7 @@ import { etcdctl } from '#remote/testing/etcdctl.ts';
 import { SecureEtcd } from '#remote/testing/secure-etcd.ts';
 import * as replays from '#services/keys/revisions/replay.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { suggest } from '../suggested-command.ts';
 import { type CommandResult, runInProcess } from '../testing/in-process.ts';
 
@@ -319,7 +320,7 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
     expect(await result('get', '/g/a')).toBe('1\n');
   });
 
-  it('overwrites nothing from a file without keys or without values', async () => {
+  it('overwrites nothing from a file without keys or without values', inFull, async () => {
     await imported(file({ '/v/a': '1', '/v/b': '2' }));
     const dump = (...args: string[]) =>
       etcdctl('--endpoints', etcd?.address ?? '', 'get', '--prefix', ...args);

@@ -1,3 +1,4 @@
+// @module-tag full
 import { spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +12,6 @@ import { Cable } from '#services/testing/cable.ts';
 import { BacklogGuard } from '#services/watch/backlog-guard.ts';
 import { type ClusterOptions, removeDir, TestCluster, tempDir } from '#test/support/cluster.ts';
 import { builtEtcd } from '#test/support/etcd-versions.ts';
-import { inFull } from '#test/support/full.ts';
 import { builtSqliteKine } from '#test/support/kine.ts';
 import { TestKine } from '#test/support/kine-server.ts';
 import { programPath } from '#test/support/programs/find.ts';
@@ -81,12 +81,11 @@ describe.each<[string, ClusterOptions | undefined]>([
   ['Raftdeck', {}],
   ['the installed etcd', hasEtcd ? { engine: 'etcd' } : undefined],
   ['etcd 3.7', newest === undefined ? undefined : { engine: 'etcd', command: [newest] }],
-])('keys watch --resume on %s', (name, options) => {
+])('keys watch --resume on %s', (_, options) => {
   const test = it.skipIf(options === undefined);
   const start = () => scene(options ?? {});
-  const tier = name === 'Raftdeck' ? {} : inFull;
 
-  test('fails after a wipe that has passed the saved revision', tier, async () => {
+  test('fails after a wipe that has passed the saved revision', async () => {
     const { member, put, saved, watch, watchTwoKeys, wipe } = await start();
     await watchTwoKeys();
     await wipe();
@@ -96,7 +95,7 @@ describe.each<[string, ClusterOptions | undefined]>([
     expect(saved()).toBe(4);
   });
 
-  test('detects a wipe by the keys alone, once the term is higher', inFull, async () => {
+  test('detects a wipe by the keys alone, once the term is higher', async () => {
     const { member, put, watch, watchTwoKeys, wipe } = await start();
     await watchTwoKeys();
     await wipe();
@@ -107,7 +106,7 @@ describe.each<[string, ClusterOptions | undefined]>([
     expect(await watch().ended).toMatchObject(REPLACED);
   });
 
-  test('resumes a quiet prefix after a compaction', tier, async () => {
+  test('resumes a quiet prefix after a compaction', async () => {
     const { member, put, saved, watch } = await start();
     const first = watch();
     await first.opens();
@@ -125,7 +124,7 @@ describe.each<[string, ClusterOptions | undefined]>([
     });
   });
 
-  test('prints a deletion at the compact revision, or warns of its loss', inFull, async () => {
+  test('prints a deletion at the compact revision, or warns of its loss', async () => {
     const { member, put, watch, watchTwoKeys } = await start();
     await watchTwoKeys();
     await member.client.delete('/app/1');
@@ -139,7 +138,7 @@ describe.each<[string, ClusterOptions | undefined]>([
     if (name !== 'the installed etcd') expect(hasWarned).toBe(false);
   });
 
-  test('advances while it runs, and raises no alarm after a restart', inFull, async () => {
+  test('advances while it runs, and raises no alarm after a restart', async () => {
     const { member, put, saved, watch } = await start();
     await put('/app/old');
     const first = watch();
@@ -161,7 +160,7 @@ describe.each<[string, ClusterOptions | undefined]>([
     });
   });
 
-  test('raises no alarm after an election', inFull, async () => {
+  test('raises no alarm after an election', async () => {
     const { cluster, watch, watchTwoKeys } = await scene({
       ...options,
       count: 3,
@@ -180,7 +179,7 @@ describe.each<[string, ClusterOptions | undefined]>([
 });
 
 describe.skipIf(!hasEtcd)('keys watch --resume', () => {
-  it.runIf(hasOldEtcd)('fails after etcdctl snapshot restore', inFull, async () => {
+  it.runIf(hasOldEtcd)('fails after etcdctl snapshot restore', async () => {
     const { member, dir, put, watch, watchTwoKeys, wipe } = await scene({ engine: 'etcd' });
     await put('/app/0');
     const snapshot = join(dir, 'snapshot.db');
@@ -197,7 +196,7 @@ describe.skipIf(!hasEtcd)('keys watch --resume', () => {
     expect(await watch().ended).toMatchObject(REPLACED);
   });
 
-  it('works behind grpc-proxy, which ignores progress requests', inFull, async () => {
+  it('works behind grpc-proxy, which ignores progress requests', async () => {
     const { cluster, put, watch } = await scene({ engine: 'etcd' });
     const proxy = await TestFront.grpcProxy(cluster.endpoints, [ETCD]);
     onTestFinished(() => proxy.dispose());
@@ -212,7 +211,7 @@ describe.skipIf(!hasEtcd)('keys watch --resume', () => {
   });
 });
 
-it.skipIf(!builtSqliteKine())('resumes on kine without a false alarm', inFull, async () => {
+it.skipIf(!builtSqliteKine())('resumes on kine without a false alarm', async () => {
   const { watch } = await scene({});
   const kine = await TestKine.start();
   onTestFinished(() => kine.dispose());

@@ -186,18 +186,26 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     }
   });
 
-  it('apply by address and without the app, and leave the saved login unchanged', async () => {
-    const address = ['--endpoints', remote.address];
-    await withoutApp(() => compare(address, address));
-    // The app stores no passwords here, so it has forgotten its own.
-    expect(await put('/secret/x', [...address, ...ROOT])).toMatchObject({ code: 0 });
-    const operations = await run(['keys', 'operations', ...address, ...ROOT]);
-    expect(operations.stderr).toContain('hint: log in to this cluster in the app');
-    const profile = await app.client.call('profiles.get', { clusterId: saved.id });
-    expect(profile).toMatchObject({ user: 'root', hasPassword: false });
-    await app.client.call('users.logIn', { clusterId: saved.id, name: 'root', password: 'secret' });
-    expect(await put('/secret/x', address)).toMatchObject({ code: 0 });
-  });
+  it(
+    'apply by address and without the app, and leave the saved login unchanged',
+    inFull,
+    async () => {
+      const address = ['--endpoints', remote.address];
+      await withoutApp(() => compare(address, address));
+      // The app stores no passwords here, so it has forgotten its own.
+      expect(await put('/secret/x', [...address, ...ROOT])).toMatchObject({ code: 0 });
+      const operations = await run(['keys', 'operations', ...address, ...ROOT]);
+      expect(operations.stderr).toContain('hint: log in to this cluster in the app');
+      const profile = await app.client.call('profiles.get', { clusterId: saved.id });
+      expect(profile).toMatchObject({ user: 'root', hasPassword: false });
+      await app.client.call('users.logIn', {
+        clusterId: saved.id,
+        name: 'root',
+        password: 'secret',
+      });
+      expect(await put('/secret/x', address)).toMatchObject({ code: 0 });
+    },
+  );
 
   it('apply to an unsaved cluster', inFull, async () => {
     for (const [name, password, key, isAllowed] of LOGINS) {
@@ -322,7 +330,7 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     expect([code, stderr.includes('secret')]).toEqual([2, false]);
   });
 
-  it('do not bypass the protections of a saved cluster', async () => {
+  it('do not bypass the protections of a saved cluster', inFull, async () => {
     const clusterId = saved.id;
     const limited = ['--cluster', 'saved', ...LIMITED];
     const deletion = ['keys', 'delete', '--prefix', '/app/m/', ...limited];
@@ -409,32 +417,36 @@ describe.runIf(hasEtcd && hasOpenssl)('given credentials', () => {
     return id;
   }
 
-  it('override a saved connection that does not verify TLS, which is reported', async () => {
-    const id = await saveTls({ skipVerify: true });
-    const cluster = ['--cluster', id];
-    const warning = expect.stringContaining('does not verify');
-    expect(await put('k', cluster)).toMatchObject({ code: 0, stderr: warning });
-    expect(await put('k', ['--endpoints', tls.address])).toMatchObject({
-      code: 0,
-      stderr: warning,
-    });
-    expect(await put('k', [...cluster, '--cacert', tls.authority.ca])).toMatchObject({
-      code: 0,
-      stderr: '',
-    });
-    expect((await put('k', cluster, { ETCDCTL_CACERT: tls.client.cert })).stderr).toContain(
-      'not trusted',
-    );
-    expect((await put('k', cluster, { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: '0' })).stderr).toContain(
-      'not trusted',
-    );
-    expect((await run(['clusters', 'status', id])).stdout).toContain('TLS not verified');
-    expect((await run(['clusters', 'list', '--all'])).stdout).toContain(
-      `${tls.url} (TLS not verified)`,
-    );
-    const list: unknown = JSON.parse((await run(['clusters', 'list', '--all', '--json'])).stdout);
-    expect(list).toContainEqual(expect.objectContaining({ id, skipsTlsVerification: true }));
-  });
+  it(
+    'override a saved connection that does not verify TLS, which is reported',
+    inFull,
+    async () => {
+      const id = await saveTls({ skipVerify: true });
+      const cluster = ['--cluster', id];
+      const warning = expect.stringContaining('does not verify');
+      expect(await put('k', cluster)).toMatchObject({ code: 0, stderr: warning });
+      expect(await put('k', ['--endpoints', tls.address])).toMatchObject({
+        code: 0,
+        stderr: warning,
+      });
+      expect(await put('k', [...cluster, '--cacert', tls.authority.ca])).toMatchObject({
+        code: 0,
+        stderr: '',
+      });
+      expect((await put('k', cluster, { ETCDCTL_CACERT: tls.client.cert })).stderr).toContain(
+        'not trusted',
+      );
+      expect((await put('k', cluster, { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: '0' })).stderr).toContain(
+        'not trusted',
+      );
+      expect((await run(['clusters', 'status', id])).stdout).toContain('TLS not verified');
+      expect((await run(['clusters', 'list', '--all'])).stdout).toContain(
+        `${tls.url} (TLS not verified)`,
+      );
+      const list: unknown = JSON.parse((await run(['clusters', 'list', '--all', '--json'])).stdout);
+      expect(list).toContainEqual(expect.objectContaining({ id, skipsTlsVerification: true }));
+    },
+  );
 
   it(
     'override a saved client certificate, and are rejected if a pasted one is needed',

@@ -63,7 +63,7 @@ describe.runIf(hasEtcd)('cluster selection', () => {
     return hit.length > 0 ? hit.join() : `${code} ${stderr}`;
   }
 
-  it('does not use a tunnelled connection for a local address', async () => {
+  it('does not use a tunnelled connection for a local address', inFull, async () => {
     const proxy = await httpProxy(new Map([[near.address, Number(new URL(far.clientUrl).port)]]));
     onTestFinished(() => proxy.close());
     await save('proxied', [near.address], { via: { kind: 'proxy', url: proxy.url } });
@@ -79,7 +79,7 @@ describe.runIf(hasEtcd)('cluster selection', () => {
     expect(stdout).toMatch(/healthy .* via proxy/);
   });
 
-  it('rejects an empty or contradictory name', async () => {
+  it('rejects an empty or contradictory name', inFull, async () => {
     await save('only', [far.address]);
     const cases: [string[], Variables?][] = [
       [['--endpoints', '']],
@@ -94,28 +94,36 @@ describe.runIf(hasEtcd)('cluster selection', () => {
     for (const [args, env] of cases) expect(await put(args, env), `${args}`).toMatch(/^2 /);
   });
 
-  it('uses RAFTDECK_CLUSTER unless a flag names a cluster, and refuses a contradiction', async () => {
-    await save('far', [far.address]);
-    const env = { RAFTDECK_CLUSTER: 'far' };
-    const contradiction = { ...env, ETCDCTL_ENDPOINTS: near.address };
-    const refusal = /^2 .*RAFTDECK_CLUSTER names far, but ETCDCTL_ENDPOINTS/;
-    expect(await put([], contradiction)).toMatch(refusal);
-    expect(await raftdeck(dir, ['keys', 'get', '/k/1'], contradiction)).toMatchObject({ code: 2 });
-    await save('near', [near.address]);
-    expect(await put([], contradiction)).toMatch(refusal);
-    expect(await put([], env)).toBe('far');
-    expect(await put([], { ...env, ETCDCTL_ENDPOINTS: far.address })).toBe('far');
-    expect(await put(['--cluster', 'near'], env)).toBe('near');
-    expect(await put(['--endpoints', near.address], env)).toBe('near');
-    expect(await put([], { RAFTDECK_CLUSTER: 'gone' })).toMatch(/^2 .*RAFTDECK_CLUSTER names gone/);
-    expect(await put([], { RAFTDECK_CLUSTER: '' })).toMatch(/^2 .*there are 2 clusters/);
-    await save('far as another user', [far.address]);
-    expect(await put([], { ...env, ETCDCTL_ENDPOINTS: far.address })).toBe('far');
-    const { stderr } = await raftdeck(dir, ['keys', 'diff', '/k/', '--to-cluster', 'near'], env);
-    expect(stderr).toMatch(/only in far, \d+ only in near/);
-  });
+  it(
+    'uses RAFTDECK_CLUSTER unless a flag names a cluster, and refuses a contradiction',
+    inFull,
+    async () => {
+      await save('far', [far.address]);
+      const env = { RAFTDECK_CLUSTER: 'far' };
+      const contradiction = { ...env, ETCDCTL_ENDPOINTS: near.address };
+      const refusal = /^2 .*RAFTDECK_CLUSTER names far, but ETCDCTL_ENDPOINTS/;
+      expect(await put([], contradiction)).toMatch(refusal);
+      expect(await raftdeck(dir, ['keys', 'get', '/k/1'], contradiction)).toMatchObject({
+        code: 2,
+      });
+      await save('near', [near.address]);
+      expect(await put([], contradiction)).toMatch(refusal);
+      expect(await put([], env)).toBe('far');
+      expect(await put([], { ...env, ETCDCTL_ENDPOINTS: far.address })).toBe('far');
+      expect(await put(['--cluster', 'near'], env)).toBe('near');
+      expect(await put(['--endpoints', near.address], env)).toBe('near');
+      expect(await put([], { RAFTDECK_CLUSTER: 'gone' })).toMatch(
+        /^2 .*RAFTDECK_CLUSTER names gone/,
+      );
+      expect(await put([], { RAFTDECK_CLUSTER: '' })).toMatch(/^2 .*there are 2 clusters/);
+      await save('far as another user', [far.address]);
+      expect(await put([], { ...env, ETCDCTL_ENDPOINTS: far.address })).toBe('far');
+      const { stderr } = await raftdeck(dir, ['keys', 'diff', '/k/', '--to-cluster', 'near'], env);
+      expect(stderr).toMatch(/only in far, \d+ only in near/);
+    },
+  );
 
-  it('uses RAFTDECK_CLUSTER in clusters status and in a scheduled backup', async () => {
+  it('uses RAFTDECK_CLUSTER in clusters status and in a scheduled backup', inFull, async () => {
     await save('near', [near.address]);
     await save('far', [far.address]);
     const env = { RAFTDECK_CLUSTER: 'far' };
@@ -135,7 +143,7 @@ describe.runIf(hasEtcd)('cluster selection', () => {
     expect(stderr).toContain('for the second cluster, use --to-user');
   });
 
-  it('prints the status of each cluster if none is selected', async () => {
+  it('prints the status of each cluster if none is selected', inFull, async () => {
     await save('near', [near.address]);
     await save('far', [far.address]);
     const { code, stdout } = await raftdeck(dir, ['status']);
@@ -197,7 +205,7 @@ describe.runIf(hasEtcd)('cluster selection', () => {
     expect(await put(['--cluster', id])).toMatch(/^1 .*is the id of twin and the name of another/);
   });
 
-  it('uses the server that has taken the port of a stopped local cluster', async () => {
+  it('uses the server that has taken the port of a stopped local cluster', inFull, async () => {
     const made = await app.client.call('clusters.createLocal', {
       name: 'dev',
       nodes: 1,
@@ -230,7 +238,7 @@ describe.runIf(hasEtcd)('cluster selection', () => {
     expect(etcdctl('--endpoints', second.address, 'get', '/u/a')).toBe('');
   });
 
-  it('enforces the saved cluster ID when a command has other credentials', async () => {
+  it('enforces the saved cluster ID when a command has other credentials', inFull, async () => {
     const [own, other] = await Promise.all([startMember('etcd'), startMember('etcd')]);
     onTestFinished(async () => void (await Promise.all([own.dispose(), other.dispose()])));
     await other.kill();

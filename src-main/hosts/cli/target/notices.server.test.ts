@@ -37,19 +37,23 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
     expect((await keys('list', '/b/')).stdout).toBe('/b/config\n');
   });
 
-  it('previews the readings of an ambiguous file, and writes nothing until one is chosen', async () => {
-    const file = join(dir, 'unclear');
-    writeFileSync(file, Buffer.from('city/a:Wroc\xb3aw\ncity/b:Bern\n', 'latin1'));
-    const first = await keys('import', file, '--skip-errors');
-    expect(first).toMatchObject({ code: 2, stdout: '' });
-    expect(first.stderr).toMatch(/line 1: the text is not valid UTF-8.*--encoding/s);
-    const second = await keys('import', file, '--encoding', 'windows-1250');
-    expect(second.code).toBe(2);
-    expect(second.stderr).toMatch(/--format pairs .*\n +city\/a = Wrocław\n/);
-    expect((await keys('list', 'city/')).stdout).toBe('');
-    await keys('import', file, '--encoding', 'windows-1250', '--format', 'pairs');
-    expect((await keys('get', 'city/a')).stdout).toBe('Wrocław\n');
-  });
+  it(
+    'previews the readings of an ambiguous file, and writes nothing until one is chosen',
+    inFull,
+    async () => {
+      const file = join(dir, 'unclear');
+      writeFileSync(file, Buffer.from('city/a:Wroc\xb3aw\ncity/b:Bern\n', 'latin1'));
+      const first = await keys('import', file, '--skip-errors');
+      expect(first).toMatchObject({ code: 2, stdout: '' });
+      expect(first.stderr).toMatch(/line 1: the text is not valid UTF-8.*--encoding/s);
+      const second = await keys('import', file, '--encoding', 'windows-1250');
+      expect(second.code).toBe(2);
+      expect(second.stderr).toMatch(/--format pairs .*\n +city\/a = Wrocław\n/);
+      expect((await keys('list', 'city/')).stdout).toBe('');
+      await keys('import', file, '--encoding', 'windows-1250', '--format', 'pairs');
+      expect((await keys('get', 'city/a')).stdout).toBe('Wrocław\n');
+    },
+  );
 
   it('truncates values between characters and escapes', async () => {
     const file = join(dir, 'keys.json');

@@ -1,3 +1,4 @@
+// @module-tag full
 /* Gives each connection string to psql and to a node's connections, and compares where and how they connect. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';

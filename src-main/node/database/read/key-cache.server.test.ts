@@ -1,3 +1,4 @@
+// @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { DATABASE_ENGINES, type TestDatabase } from '#test/support/database-engines.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import {

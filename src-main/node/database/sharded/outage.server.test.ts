@@ -1,3 +1,4 @@
+// @module-tag full
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { DATABASE_ENGINES, type TestDatabase } from '#test/support/database-engines.ts';
 import { hasPostgres } from '#test/support/postgres.ts';

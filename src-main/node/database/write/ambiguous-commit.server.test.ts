@@ -1,3 +1,4 @@
+// @module-tag full
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { Compare } from '#proto/etcd/rpc.ts';
 import { DATABASE_ENGINES, type TestDatabase } from '#test/support/database-engines.ts';

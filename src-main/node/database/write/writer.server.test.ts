@@ -1,3 +1,4 @@
+// @module-tag full
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seededRandom } from '#base/prng.ts';

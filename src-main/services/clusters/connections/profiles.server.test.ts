@@ -1,3 +1,4 @@
+// @module-tag full
 /** Tests the app against a real remote etcd with TLS and passwords. */
 import { once } from 'node:events';
 import { copyFile, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';

@@ -1,11 +1,12 @@
 // @module-tag integration
 /** Compares the net changes with the log of random histories, which the node's state machine serves from memory. */
-import { describe, expect, it } from 'vitest';
 
+import { describe, expect, it } from 'vitest';
 import { expectToCross } from '#base/testing/thresholds.ts';
 import { type HistoryFilter, type HistoryPage, MAX_NET_RUN } from '#contract/history/history.ts';
 import { deleteOp, Machine, putOp, txnRequest } from '#node/apply/testing/machine.ts';
 import { MemoryStore } from '#node/apply/testing/memory-store.ts';
+import { inFull } from '#test/support/full.ts';
 import { findChangedKeys } from '../changed-keys.ts';
 import { countOtherKeys } from '../other-keys.ts';
 import { type Deleted, MemoryHistory } from '../testing/memory-history.ts';
@@ -168,7 +169,7 @@ describe('net changes', () => {
     expect(Math.max(...store.requests.map(({ limit = 0 }) => limit))).toBe(500);
   });
 
-  it.each([1, 3])('equal the log of random history %i, across pages', async (seed) => {
+  it.each([1, 3])('equal the log of random history %i, across pages', inFull, async (seed) => {
     let state = seed * 7_919;
     const below = (n: number) => {
       state = (state * 48_271) % 2_147_483_647;
@@ -257,16 +258,20 @@ describe('net changes', () => {
         .flatMap(({ entries }) => entries.filter(({ counts }) => counts.deleted > 0))
         .map(({ revision }) => revision);
 
-    it('have one page for a run of writes or deletions, with the rows of the small pages', async () => {
-      const store = new Store();
-      store.fill('/old/', 1_500);
-      store.compact();
-      store.fill('/a/', 1_500);
-      for (let i = 0; i < 1_500; i++) store.delete(`/old/${String(i).padStart(5, '0')}`);
-      const [small, large] = [await store.allPages(), await store.allPages(long)];
-      expect(large.flatMap(rows)).toEqual(small.flatMap(rows));
-      expect(large.map(({ entries }) => entries.length)).toEqual([1_900, 1_100]);
-    });
+    it(
+      'have one page for a run of writes or deletions, with the rows of the small pages',
+      inFull,
+      async () => {
+        const store = new Store();
+        store.fill('/old/', 1_500);
+        store.compact();
+        store.fill('/a/', 1_500);
+        for (let i = 0; i < 1_500; i++) store.delete(`/old/${String(i).padStart(5, '0')}`);
+        const [small, large] = [await store.allPages(), await store.allPages(long)];
+        expect(large.flatMap(rows)).toEqual(small.flatMap(rows));
+        expect(large.map(({ entries }) => entries.length)).toEqual([1_900, 1_100]);
+      },
+    );
 
     it.each([
       ['its limit', { maxRun: 600 }, 600],
@@ -284,7 +289,7 @@ describe('net changes', () => {
     it.each([
       ['on their own', false],
       ['in transactions with a lasting write', true],
-    ])('find short-lived keys that were created and deleted %s', async (_, isInTxn) => {
+    ])('find short-lived keys that were created and deleted %s', inFull, async (_, isInTxn) => {
       const store = new Store();
       for (let i = 0; i < 6_000; i++) {
         const job = [
@@ -301,6 +306,7 @@ describe('net changes', () => {
 
     it.each([600, 950, 1_300])(
       'find a key that transactions keep from write %i for 100 more',
+      inFull,
       async (createdAt) => {
         const store = new Store();
         const jobs = new Map([
@@ -315,7 +321,7 @@ describe('net changes', () => {
       },
     );
 
-    it('find as many keys of a transactional queue as small pages', async () => {
+    it('find as many keys of a transactional queue as small pages', inFull, async () => {
       const store = new Store();
       for (let i = 0; i < 2_000; i++) {
         const job = i % 10 === 0 ? [putOp({ key: `/job/${i}`, value: 'v' })] : [];
@@ -328,7 +334,7 @@ describe('net changes', () => {
       expect(deletionsOf(await store.allPages(long))).toEqual(expect.arrayContaining(small));
     });
 
-    it('find the short-lived keys before a run of deletions', async () => {
+    it('find the short-lived keys before a run of deletions', inFull, async () => {
       const store = new Store();
       store.fill('/a/old', 3_000);
       store.compact();
@@ -347,7 +353,7 @@ describe('net changes', () => {
     });
   });
 
-  it('list all keys only once for all pages and the selected revision', async () => {
+  it('list all keys only once for all pages and the selected revision', inFull, async () => {
     expectToCross('history: long list of keys');
     const store = new Store();
     const [count, deleted] = [5 * MIN_KEPT_KEYS, NET_PAGE_DELETIONS + 10];

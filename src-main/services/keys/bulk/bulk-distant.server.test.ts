@@ -1,3 +1,4 @@
+// @module-tag full
 /** Tests bulk operations on a distant cluster, where several transactions are in flight. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +11,6 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { ANY_ENGINE, hasEtcd } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { inFull } from '#test/support/full.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { copyAsIfKilled, creations, DistantConnection, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';
@@ -138,10 +138,9 @@ describe('a bulk operation on a distant cluster', () => {
   });
 
   describe.each(['import', 'delete'] as const)('%s', (kind) => {
-    const tier = kind === 'import' ? {} : inFull;
     const complete = { ended: 'done', changed: KEYS, conflicts: 0, uncertain: 0 };
 
-    it('doubles the transactions of each round, and so does its undo', tier, async () => {
+    it('doubles the transactions of each round, and so does its undo', async () => {
       const { run, before, after } = await OPERATIONS[kind]();
       expect(await run()).toMatchObject({ ...complete, transactions: 9 });
       expect([etcd.rounds, await contents()]).toEqual([[1, 1, 2, 4, 1], after]);
@@ -151,7 +150,7 @@ describe('a bulk operation on a distant cluster', () => {
       expect(readdirSync(folder).filter((name) => name.includes('pending'))).toEqual([]);
     });
 
-    it('is resumed and undone after a kill in a partly applied round', tier, async () => {
+    it('is resumed and undone after a kill in a partly applied round', async () => {
       const { run, before, after } = await OPERATIONS[kind]();
       await killDuring(run);
       expect(await resume()).toMatchObject(complete);
@@ -165,7 +164,7 @@ describe('a bulk operation on a distant cluster', () => {
       expect(await contents()).toEqual(before);
     });
 
-    it('is undone after a kill in a partly applied round', tier, async () => {
+    it('is undone after a kill in a partly applied round', async () => {
       const { run, before } = await OPERATIONS[kind]();
       await killDuring(run);
       expect(await undo()).toMatchObject({
@@ -177,7 +176,7 @@ describe('a bulk operation on a distant cluster', () => {
       expect(await contents()).toEqual(before);
     });
 
-    it('continues with one transaction after a round has lost its responses', inFull, async () => {
+    it('continues with one transaction after a round has lost its responses', async () => {
       const { run, before, after } = await OPERATIONS[kind]();
       etcd.intercept(async (n, send) => {
         if (n < 5 || n > 8) return send();
@@ -192,7 +191,7 @@ describe('a bulk operation on a distant cluster', () => {
       expect(await contents()).toEqual(before);
     });
 
-    it('resumes a rejected transaction that later ones have overtaken', tier, async () => {
+    it('resumes a rejected transaction that later ones have overtaken', async () => {
       const { run, before, after } = await OPERATIONS[kind]();
       etcd.intercept((n, send) =>
         n === 6 ? Promise.reject(remoteError('PermissionDenied')) : send(),
@@ -286,7 +285,7 @@ describe('a bulk operation on a distant cluster', () => {
   });
 });
 
-describe.skipIf(!hasEtcd)('the limits of a distant etcd', inFull, () => {
+describe.skipIf(!hasEtcd)('the limits of a distant etcd', () => {
   async function connect(...flags: string[]): Promise<EtcdConnection> {
     const limited = await startMember('etcd', flags);
     const connection = new DistantConnection([limited.clientUrl]);

@@ -3,6 +3,7 @@ import type { BulkAction, BulkCheck, BulkProgress, BulkScope } from '#contract/k
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import type { StreamSink, StreamSource } from '../../session/stream.ts';
 import { leaseToHex } from '../../shared/ids.ts';
 import { newBulk } from '../../testing/bulk.ts';
@@ -252,18 +253,24 @@ describe('bulk operations', () => {
     expect(await contents()).toEqual({ 'a/1': 'v' });
   });
 
-  it('undo nothing while the history that identifies the cluster cannot be read', async () => {
-    const { id } = await run(below('a/'), { kind: 'delete' }, await put('a/1', 'v'));
-    const range = etcd.range.bind(etcd);
-    const failing = vi.spyOn(etcd, 'range').mockImplementation(async (request, options) => {
-      if (request.revision) throw remoteError('Timeout');
-      return range(request, options);
-    });
-    await expect(undo(id).finally(() => failing.mockRestore())).rejects.toThrow('injected failure');
-    expect(await contents()).toEqual({});
-    await undo(id);
-    expect(await contents()).toEqual({ 'a/1': 'v' });
-  });
+  it(
+    'undo nothing while the history that identifies the cluster cannot be read',
+    inFull,
+    async () => {
+      const { id } = await run(below('a/'), { kind: 'delete' }, await put('a/1', 'v'));
+      const range = etcd.range.bind(etcd);
+      const failing = vi.spyOn(etcd, 'range').mockImplementation(async (request, options) => {
+        if (request.revision) throw remoteError('Timeout');
+        return range(request, options);
+      });
+      await expect(undo(id).finally(() => failing.mockRestore())).rejects.toThrow(
+        'injected failure',
+      );
+      expect(await contents()).toEqual({});
+      await undo(id);
+      expect(await contents()).toEqual({ 'a/1': 'v' });
+    },
+  );
 
   it('fail instead of skipping every key if the lease does not exist', async () => {
     const revision = await put('a/1', 'v');

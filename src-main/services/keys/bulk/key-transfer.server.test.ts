@@ -8,6 +8,7 @@ import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { newBulk, newFolder } from '../../testing/bulk.ts';
 import { lastItem } from '../../testing/last-item.ts';
 import { keyWriter } from '../files/write-keys.ts';
@@ -206,7 +207,7 @@ describe('key export and import', () => {
     expect((await etcd.range({ key: Buffer.from('b') })).kvs[0]?.lease).toBe(ID);
   });
 
-  it('handle values that total 8 MB', async () => {
+  it('handle values that total 8 MB', inFull, async () => {
     const large = 'x'.repeat(400_000);
     const lines: string[] = [];
     for (let i = 0; i < 20; i++) {

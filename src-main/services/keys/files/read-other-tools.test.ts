@@ -1,8 +1,10 @@
 // @module-tag integration
 /** The exports of etcd-workbench and dbx, and the files that resemble them. */
+
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { inFull } from '#test/support/full.ts';
 import { pairs, read } from './testing/read.ts';
 
 type Entries = readonly (readonly [string | Buffer, string | Buffer])[];
@@ -164,7 +166,7 @@ describe('an etcdctl dump with hexadecimal keys', () => {
     expect(pairs(file)).toEqual(entries);
   });
 
-  it('keeps its reading with any of many random IDs', () => {
+  it('keeps its reading with any of many random IDs', inFull, () => {
     for (let i = 0; i < 500; i++) {
       const [key, value] = [digest(`key ${i}`).slice(0, 8), digest(`value ${i}`).slice(0, 8)];
       expect(read(`${key}\n${value}\n`), key).toMatchObject({ format: 'lines', choices: [] });

@@ -1,11 +1,13 @@
 // @module-tag integration
+
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { removeDir, tempDir } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { EntryWriter, RUN_CHARS } from './entry-writer.ts';
 import { readSorted, readStaged } from './staged-entries.ts';
 
-it('sorts the keys of a file that was written in several runs', async () => {
+it('sorts the keys of a file that was written in several runs', inFull, async () => {
   const dir = tempDir();
   onTestFinished(() => removeDir(dir));
   const path = join(dir, 'staged');

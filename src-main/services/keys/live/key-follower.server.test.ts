@@ -7,6 +7,7 @@ import type { FollowedKeys } from '#contract/keys/live.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { creations } from '../../testing/bulk.ts';
 import { runBulk } from '../bulk/bulk-runner.ts';
 import { CHECK_MS, KeyFollower, MAX_EVENTS, MIN_PAUSE_MS } from './key-follower.ts';
@@ -89,7 +90,7 @@ it('pauses only after two slow reads, and reports that a change then waits', asy
   expect(await next(2_400)).toMatchObject({ isBehind: false, contents: [{ count: 2 }] });
 });
 
-it.skipIf(process.platform === 'win32')('ends when the watched member hangs', async () => {
+it.skipIf(process.platform === 'win32')('ends when the watched member hangs', inFull, async () => {
   const { clock, end } = await follow({ '/hung/': 5 });
   server.signal('SIGSTOP');
   onTestFinished(() => server.signal('SIGCONT'));

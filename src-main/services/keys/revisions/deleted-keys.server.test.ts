@@ -1,3 +1,4 @@
+// @module-tag full
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MAX_DELETED_KEYS } from '#contract/keys/deleted.ts';
 import { PutRequest, type RequestOp, type WatchResponse } from '#proto/etcd/rpc.ts';
@@ -5,7 +6,6 @@ import type { EndpointChannel } from '#remote/channel.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
-import { inFull } from '#test/support/full.ts';
 import { inParallel } from '../../shared/parallel.ts';
 import { listDeletedKeys } from './deleted-keys.ts';
 
@@ -80,7 +80,7 @@ describe('listDeletedKeys', () => {
     expect(found.isComplete).toBe(false);
   });
 
-  it('does not report an outdated deletion if the search times out', inFull, async () => {
+  it('does not report an outdated deletion if the search times out', async () => {
     const fill = (n: number) =>
       inParallel(Array(n).fill('e/filler'), 50, async (key) => void (await put(key)));
     const live = (key: string) => put(key).then(() => del(key));

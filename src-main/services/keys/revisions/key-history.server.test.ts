@@ -3,6 +3,7 @@ import { PutRequest } from '#proto/etcd/rpc.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { keyDeletions, keyHistory } from './key-history.ts';
 
 let server: TestMember;
@@ -72,7 +73,7 @@ describe('the history of a key', () => {
     expect((await deletions('never')).revisions).toEqual([]);
   });
 
-  it('finds every deletion among many writes', async () => {
+  it('finds every deletion among many writes', inFull, async () => {
     const expected: number[] = [];
     for (let i = 0; i < 150; i++) {
       await put('often', String(i));

@@ -4,6 +4,7 @@ import { PutRequest, type RequestOp } from '#proto/etcd/rpc.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
+import { inFull } from '#test/support/full.ts';
 import { storedObjects } from '../../kubernetes-codec/testing/stored-objects.ts';
 import { SPELLINGS } from '../../values/testing/spellings.ts';
 import { ValueDecoder } from '../../values/value-decoder.ts';
@@ -149,7 +150,7 @@ describe('key search', () => {
     expect(asked).toEqual(asked.map((_, i) => i > 0));
   });
 
-  it('rejects an invalid regex, and times out on catastrophic backtracking', async () => {
+  it('rejects an invalid regex, and times out on catastrophic backtracking', inFull, async () => {
     await expect(search(query({ mode: 'regex', text: '(' }))).rejects.toMatchObject({
       code: 'InvalidArgument',
     });
@@ -202,7 +203,7 @@ describe('key search', () => {
     expect(last).toMatchObject({ scanned: 5, total: 5, isDone: true });
   });
 
-  it('sorts the entire range, and returns only its first keys', async () => {
+  it('sorts the entire range, and returns only its first keys', inFull, async () => {
     const count = 2 * MAX_SEARCH_HITS + 1_000;
     const name = (i: number) => `/sort/${String(i).padStart(5, '0')}`;
     const sizeOf = (i: number) => (i * 7_919) % 101;

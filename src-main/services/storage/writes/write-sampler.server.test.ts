@@ -1,3 +1,4 @@
+// @module-tag full
 /** Samples known workloads on real servers. */
 import { randomUUID } from 'node:crypto';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -9,7 +10,6 @@ import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE, hasEtcd } from '#remote/testing/etcd.ts';
 import { SlowLink } from '#remote/testing/slow-link.ts';
 import { etcdctl, removeDir, startMember, tempDir } from '#test/support/cluster.ts';
-import { inFull } from '#test/support/full.ts';
 import { openApp, TestClient, text } from '../../testing/client.ts';
 import { finalItem } from '../../testing/history-scene.ts';
 import { MAX_SAMPLED_BYTES } from './bounded-watch.ts';
@@ -78,7 +78,7 @@ it('names the folder that grows, and still names it after its writer has stopped
   expect(text(idle.earlier?.key)).toBe('/app/uploads/');
 });
 
-describe('a sample', inFull, () => {
+describe('a sample', () => {
   it('stops receiving at its limit, and extrapolates the rate', async () => {
     expectToCross('storage: sample of writes at its limit');
     const { member, keepWriting, connect } = await start();

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Runs the experiments on a real etcd. Their verdicts must follow from its responses. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,6 @@ import type { ExperimentItem } from '#contract/store-comparison/experiments.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { startMember } from '#test/support/cluster.ts';
-import { inFull } from '#test/support/full.ts';
 import type { App } from '../../app/app.ts';
 import { bytes, openApp, TestClient } from '../../testing/client.ts';
 import { EXPERIMENT_PREFIX, ExperimentRun } from './experiment-run.ts';
@@ -52,7 +52,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     ...['watch-history', 'cas-loses', 'lease-expiry', 'lock-fencing', 'prefix-range', 'past-read'],
     ...['txn-limits', 'election', 'lease-kept', 'compare-all', 'one-lease', 'lock-queue'],
     'one-stream',
-  ])('%s confirms its claim, and leaves no keys or leases behind', inFull, async (experiment) => {
+  ])('%s confirms its claim, and leaves no keys or leases behind', async (experiment) => {
     const before = await client.call('leases.grant', { clusterId: 'dev', ttl: 600 });
     const { items, error } = await run(experiment);
     expect(error).toBeUndefined();
@@ -155,7 +155,7 @@ describe.skipIf(!hasEtcd)('experiments on a local cluster', () => {
     expect(stream.ends[0]).toMatchObject({ code: 'InvalidArgument' });
   });
 
-  it('report an error instead of a verdict if the cluster has no quorum', inFull, async () => {
+  it('report an error instead of a verdict if the cluster has no quorum', async () => {
     for (const node of ['n1', 'n2']) await client.call('nodes.kill', { clusterId: 'dev', node });
     const { items, error } = await run('cas-loses');
     expect(error).toBeDefined();

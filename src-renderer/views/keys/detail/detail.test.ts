@@ -1,10 +1,12 @@
 // @module-tag integration
+
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import { until } from '#base/testing/wait.ts';
 import type { CallInput } from '#contract/calls.ts';
 import type { KeyDetail, KeyHistoryPage } from '#contract/keys/rows.ts';
 import { utf8Encode } from '#lib/bytes.ts';
+import { inFull } from '#test/support/full.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { check } from './code-editor/languages.ts';
 import { MergeModel } from './conflicts/merge.svelte.ts';
@@ -436,7 +438,7 @@ describe('rendering', () => {
     expect(twice).toMatchObject({ facts: [{ as: 'unpacked' }, { as: 'json' }] });
   });
 
-  it('reports a decompression bomb as too large', async () => {
+  it('reports a decompression bomb as too large', inFull, async () => {
     const bomb = await gzip(new Uint8Array(17 * 1024 * 1024));
     expect(await render(bomb, 'unpacked')).toMatchObject({ kind: 'problem', reason: 'tooLarge' });
     // A comparison shows the raw bytes.

@@ -2,6 +2,7 @@ import { flushSync } from 'svelte';
 import { expect, test } from 'vitest';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { ViewParams } from '#lib/view.ts';
+import { inFull } from '#test/support/full.ts';
 import { until } from '#testing/app.ts';
 import { chooseTypedLease, servedView } from '../testing/served-view.ts';
 
@@ -34,6 +35,7 @@ async function selectedAll(keys: string[], params: ViewParams, kind: 'flat' | 't
 
 test.each(['flat', 'tree'] as const)(
   'Select all in the %s list covers the keys that are not loaded',
+  inFull,
   async (kind) => {
     const { model, barText, remove } = await selectedAll(
       [...MANY, '/jobs'],

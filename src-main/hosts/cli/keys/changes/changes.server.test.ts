@@ -547,31 +547,38 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     });
   });
 
-  it('reverts only the permitted keys of a restricted user, and only on request', async () => {
-    const ctl = (...args: string[]) => etcdctl('--endpoints', servers.member.address, ...args);
-    await write({ '/app/a': '1', '/read/a': '1', '/hidden/a': '1' });
-    const revision = (await remove('/')).header?.revision;
-    enableAuth(ctl);
-    const asRoot = (line: string) => ctl('--user', 'root:secret', ...line.split(' '));
-    onTestFinished(() => void asRoot('auth disable'));
-    asRoot('role grant-permission app read /read/ --prefix');
-    const asUser = (line: string) => run(`${line} --user somebody:word`);
-    for (const line of ['changes', `revert ${revision} --yes`]) {
-      const stderr = expect.stringMatching(/can read only the prefix \/app\/.*--skip-forbidden/);
-      expect(await asUser(line)).toEqual({ code: 1, stdout: '', stderr });
-    }
-    const listed = await asUser('changes --deleted --skip-forbidden');
-    expect(revisionsIn(listed.stdout)).toEqual([revision, revision]);
-    expect(listed.stdout.match(/\/\w+\/a/g)?.sort()).toEqual(['/app/a', '/read/a']);
-    expect(listed.stderr).toContain('keys that this user may not read are left out');
-    const lines = (await asUser('changes /app/ --deleted')).stdout;
-    const piped = await pipe(lines, 'revert - --dry-run --user somebody:word');
-    expect(piped).toMatchObject({ code: 0, stdout: expect.stringContaining('restore  /app/a') });
-    const denied = await asUser(`revert ${revision} --prefix /read/ --yes`);
-    expect(denied).toMatchObject({ code: 1, stderr: expect.stringContaining('--skip-forbidden') });
-    const done = await asUser(`revert ${revision} --skip-forbidden --yes`);
-    expect(done).toMatchObject({ code: 0, stdout: '1 key reverted\n' });
-    expect(done.stderr).toContain('Left out 1 key that this user may not write');
-    expect(asRoot('get / --prefix').trim()).toBe('/app/a\n1');
-  });
+  it(
+    'reverts only the permitted keys of a restricted user, and only on request',
+    inFull,
+    async () => {
+      const ctl = (...args: string[]) => etcdctl('--endpoints', servers.member.address, ...args);
+      await write({ '/app/a': '1', '/read/a': '1', '/hidden/a': '1' });
+      const revision = (await remove('/')).header?.revision;
+      enableAuth(ctl);
+      const asRoot = (line: string) => ctl('--user', 'root:secret', ...line.split(' '));
+      onTestFinished(() => void asRoot('auth disable'));
+      asRoot('role grant-permission app read /read/ --prefix');
+      const asUser = (line: string) => run(`${line} --user somebody:word`);
+      for (const line of ['changes', `revert ${revision} --yes`]) {
+        const stderr = expect.stringMatching(/can read only the prefix \/app\/.*--skip-forbidden/);
+        expect(await asUser(line)).toEqual({ code: 1, stdout: '', stderr });
+      }
+      const listed = await asUser('changes --deleted --skip-forbidden');
+      expect(revisionsIn(listed.stdout)).toEqual([revision, revision]);
+      expect(listed.stdout.match(/\/\w+\/a/g)?.sort()).toEqual(['/app/a', '/read/a']);
+      expect(listed.stderr).toContain('keys that this user may not read are left out');
+      const lines = (await asUser('changes /app/ --deleted')).stdout;
+      const piped = await pipe(lines, 'revert - --dry-run --user somebody:word');
+      expect(piped).toMatchObject({ code: 0, stdout: expect.stringContaining('restore  /app/a') });
+      const denied = await asUser(`revert ${revision} --prefix /read/ --yes`);
+      expect(denied).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('--skip-forbidden'),
+      });
+      const done = await asUser(`revert ${revision} --skip-forbidden --yes`);
+      expect(done).toMatchObject({ code: 0, stdout: '1 key reverted\n' });
+      expect(done.stderr).toContain('Left out 1 key that this user may not write');
+      expect(asRoot('get / --prefix').trim()).toBe('/app/a\n1');
+    },
+  );
 });

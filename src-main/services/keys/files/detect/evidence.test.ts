@@ -1,8 +1,10 @@
 // @module-tag integration
 /** A format is used only on evidence. Otherwise the user is asked, with a preview of each reading. */
+
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { ImportFormat } from '#contract/keys/file-formats.ts';
+import { inFull } from '#test/support/full.ts';
 import { pairs, read } from '../testing/read.ts';
 import { keyWriter } from '../write-keys.ts';
 import { questionText } from './question-text.ts';
@@ -175,17 +177,22 @@ describe('a long file whose last line decides', () => {
 });
 
 describe('the import of a large file', () => {
-  it('accepts its own export, however well it is compressed', () => {
-    const { write } = keyWriter('jsonl', Buffer.alloc(0));
-    const value = Buffer.alloc(2 ** 20, 'x');
-    const members = Array.from({ length: 66 }, (_, i) => {
-      const key = Buffer.from(`/k${i}`);
-      return gzipSync(
-        write([{ key, value, lease: 0n, createRevision: 2, modRevision: 2, version: 1 }]),
-      );
-    });
-    expect(read(Buffer.concat(members))).toMatchObject({ count: 66, faults: [] });
-  }, 60_000);
+  it(
+    'accepts its own export, however well it is compressed',
+    inFull,
+    () => {
+      const { write } = keyWriter('jsonl', Buffer.alloc(0));
+      const value = Buffer.alloc(2 ** 20, 'x');
+      const members = Array.from({ length: 66 }, (_, i) => {
+        const key = Buffer.from(`/k${i}`);
+        return gzipSync(
+          write([{ key, value, lease: 0n, createRevision: 2, modRevision: 2, version: 1 }]),
+        );
+      });
+      expect(read(Buffer.concat(members))).toMatchObject({ count: 66, faults: [] });
+    },
+    60_000,
+  );
 
   it('reads a long YAML map in parts, with aliases and line numbers', () => {
     const entries = Array.from({ length: 600 }, (_, i) => `k${i}:\n- ${'x'.repeat(1_000)}\n`);

@@ -1,9 +1,11 @@
 // @module-tag integration
+
 import { expect, test } from 'vitest';
 import { type Random, seededRandom } from '#base/prng.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { utf8Decode, utf8Encode } from '#lib/bytes.ts';
 import { checkJson, tokensOf } from '#lib/text/json-text.ts';
+import { inFull } from '#test/support/full.ts';
 import { Draft } from '../drafts/draft.svelte.ts';
 import { type Choice, listChoices, MergeModel } from './merge.svelte.ts';
 
@@ -127,7 +129,7 @@ function print(value: Value, layout: (typeof LAYOUTS)[number], depth = 0): strin
   return value.isList ? `[${inside}]` : `{${inside}}`;
 }
 
-test('a change by one side gives exactly the text of that side', () => {
+test('a change by one side gives exactly the text of that side', inFull, () => {
   for (let seed = 0; seed < 400; seed++) {
     const random = seededRandom(seed);
     const value = generate(random, 0);

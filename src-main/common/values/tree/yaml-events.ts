@@ -5,22 +5,25 @@ import { MAX_DEPTH } from './tree.ts';
 const BEFORE_CLOSING_BRACKET = /^(?= *[\]}])/gm;
 
 /** The offsets of the events refer to `text`, which has the lines of the given text. Throws YAMLException. */
-export function parseYaml(given: string): { text: string; events: Event[] } {
+export function parseYaml(
+  given: string,
+  maxDepth: number = MAX_DEPTH,
+): { text: string; events: Event[] } {
   try {
-    return parse(given);
+    return parse(given, maxDepth);
   } catch (error) {
     if (!(error instanceof YAMLException) || error.reason !== 'deficient indentation') throw error;
-    return parse(indentClosingBrackets(given));
+    return parse(indentClosingBrackets(given, maxDepth), maxDepth);
   }
 }
 
-function parse(text: string): { text: string; events: Event[] } {
-  return { text, events: parseEvents(text, { maxDepth: MAX_DEPTH }) };
+function parse(text: string, maxDepth: number): { text: string; events: Event[] } {
+  return { text, events: parseEvents(text, { maxDepth }) };
 }
 
 /** A trial with all such lines indented shows which of them are inside a scalar, whose content must not change. */
-function indentClosingBrackets(text: string): string {
-  const { events } = parse(text.replace(BEFORE_CLOSING_BRACKET, ' '));
+function indentClosingBrackets(text: string, maxDepth: number): string {
+  const { events } = parse(text.replace(BEFORE_CLOSING_BRACKET, ' '), maxDepth);
   const scalars = events.filter((event) => event.type === EVENT_ID.SCALAR);
   let [added, next] = [0, 0];
   return text.replace(BEFORE_CLOSING_BRACKET, (_, offset: number) => {

@@ -302,3 +302,11 @@ it('accepts a repeated line, unless it has another value', () => {
   expect(read('A=1\nB=1\nA=1\n')).toMatchObject({ count: 2, faultCount: 0 });
   expect(read('A=1\nB=1\nA=2\n')).toMatchObject({ count: 2, faultCount: 1 });
 });
+
+it('reads a YAML list whose bracket closes below its name, as the editor does', () => {
+  expect(pairs(read('hosts: [\n  a,\n  b\n]\nport: 80\n'))).toEqual([
+    ['hosts/0', 'a'],
+    ['hosts/1', 'b'],
+    ['port', '80'],
+  ]);
+});

@@ -1,12 +1,6 @@
 /** Parses YAML to trees with line numbers. Scalars stay text, so `1.50`, `on` and `010` are imported as written. */
-import {
-  EVENT_ID,
-  type Event,
-  getScalarValue,
-  parseEvents,
-  SCALAR_STYLE,
-  YAMLException,
-} from 'js-yaml';
+import { EVENT_ID, type Event, getScalarValue, SCALAR_STYLE, YAMLException } from 'js-yaml';
+import { parseYaml } from '#common/values/tree/yaml-events.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { base64Bytes, leftOut, type Parsed } from './entry.ts';
 import {
@@ -114,10 +108,11 @@ class TreeBuilder {
   readonly #anchors = new Map<string, YamlNode>();
   readonly #aliased = { count: 0, chars: 0 };
 
-  *read({ line: firstLine, text }: Part): Generator<YamlNode | Parsed> {
+  *read({ line: firstLine, text: source }: Part): Generator<YamlNode | Parsed> {
+    const { text, events } = parseYaml(source, 2 * MAX_DEPTH);
     const open: { node: YamlNode; children: YamlNode[]; anchor: string }[] = [];
     let [line, lineEnd] = [firstLine, text.indexOf('\n')];
-    for (const event of parseEvents(text, { maxDepth: 2 * MAX_DEPTH })) {
+    for (const event of events) {
       if (event.type === EVENT_ID.DOCUMENT) continue;
       for (; lineEnd !== -1 && lineEnd < offsetOf(event); line++)
         lineEnd = text.indexOf('\n', lineEnd + 1);

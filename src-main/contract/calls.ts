@@ -1,4 +1,4 @@
-/** All calls that a client can make to the main process. Each feature declares its own in its folder. */
+/** All calls that a client can make to the main process. Each feature declares its own in its folder, and loads only those. */
 import type { z } from 'zod';
 import { APP_CALLS } from './app/app.ts';
 import { BACKUP_CALLS } from './backups/backups.ts';

@@ -68,13 +68,13 @@ export interface TemporaryCalls extends ControlCalls {
   /** Saves this node's state as `etcdctl snapshot save` would. It needs no quorum. */
   snapshot(file: string): void;
   /** Performs a step of the FaultLab service, without its permission check. */
-  step(request: { step: number; prefix: Buffer; lease: bigint }): {
+  step(request: { step: number; prefix: Buffer; lease: bigint; delayMs: number }): {
     isLeader: boolean;
     count: number;
   };
   /** Drops all messages to and from the other members. */
   isolate(): void;
-  /** Clears this node's network and disk faults, and adds the losses that it may have missed. Fails like `report`. */
+  /** Clears this node's injected faults, and adds the losses that it may have missed. Fails like `report`. */
   rejoin(losses: PendingLoss[]): void;
   /** Resumes the held watches and cancels the pending losses. It needs a quorum. */
   disarm(): void;

@@ -28,6 +28,10 @@ export const failuresMessage = defineMessages('failures', {
     en: 'unknown failure "{name}"; use one of {names}',
     zh: '未知故障“{name}”；请使用以下之一：{names}',
   },
+  badDelay: {
+    en: 'the delay must be a whole number of milliseconds from 1 to {max}',
+    zh: '延迟必须是 1 到 {max} 之间的整数毫秒数',
+  },
   badLease: {
     en: '"{id}" is not a lease ID; give it in hexadecimal, as etcdctl prints it',
     zh: '“{id}”不是租约 ID；请按 etcdctl 的输出使用十六进制',

@@ -57,6 +57,25 @@ it('exactly one of many concurrent writes through all nodes loses its response',
   expect(await connect().getAll().prefix('mine/').count()).toBe(12);
 });
 
+it('slow applies a write at once on every node, and heal releases its response', async () => {
+  const watcher = await connect().watch().prefix('held/').create();
+  const applied = Promise.withResolvers<void>();
+  let [events, responses] = [0, 0];
+  watcher.on('put', () => ++events === cluster.nodes.length && applied.resolve());
+  expect(await cluster.fail('slow', { delayMs: 60_000 })).toMatchObject({ count: 3 });
+  const writes = cluster.nodes.map(({ name, endpoint }) =>
+    put(endpoint, `held/${name}`).finally(() => responses++),
+  );
+  await applied.promise;
+  await cluster.leader();
+  expect(responses).toBe(0);
+  await cluster.heal();
+  expect(await Promise.all(writes)).toEqual([200, 200, 200]);
+  for (const delayMs of [0, 60_001, 1.5, Number.NaN]) {
+    await expect(cluster.fail('slow', { delayMs })).rejects.toThrow('from 1 to 60000');
+  }
+});
+
 it('reset restarts a node that the test killed, and returns once every node has applied it', async () => {
   const leader = await cluster.leader();
   await connect().put('old').value('');

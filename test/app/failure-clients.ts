@@ -144,6 +144,21 @@ async function mirrorThroughCompaction({ cluster, connect, isCorrect }: Trial): 
   return mirror.settled();
 }
 
+/** The correct client gives its read a deadline, and so can use its fallback. The naive one waits for the response. */
+async function readInTime({ cluster, connect, isCorrect }: Trial): Promise<unknown> {
+  const client = connect();
+  await client.put('flag').value('stored');
+  await cluster.fail('slow', { delayMs: isCorrect ? 60_000 : 300 });
+  const startedMs = performance.now();
+  const options = isCorrect ? { deadline: Date.now() + 100 } : {};
+  const value = await client
+    .get('flag')
+    .options(options)
+    .string()
+    .catch(() => 'fallback');
+  return isCorrect ? value : { value, isLate: performance.now() - startedMs > 250 };
+}
+
 const MIRRORED = { correct: ['config/last'], naive: ['config/last', 'config/old'] };
 
 export const SCENARIOS: Record<Failure, Scenario> = {
@@ -152,4 +167,5 @@ export const SCENARIOS: Record<Failure, Scenario> = {
   'connections-cut': { run: mirrorThroughCut, ...MIRRORED },
   'lease-expires': { run: writeUnderLock, correct: 'by second', naive: 'by first' },
   'watch-compacted': { run: mirrorThroughCompaction, ...MIRRORED },
+  slow: { run: readInTime, correct: 'fallback', naive: { value: 'stored', isLate: true } },
 };

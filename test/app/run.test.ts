@@ -217,6 +217,21 @@ describe('raftdeck fault', () => {
     );
   });
 
+  it.runIf(has('etcdctl'))('delays the responses to etcdctl until heal', async () => {
+    const script = `fault() { "$0" "$BIN" fault "$@"; }
+      fault slow --delay 1m
+      etcdctl --command-timeout 500ms put a b || echo put failed
+      etcdctl --command-timeout 200ms get a || echo get failed
+      fault heal; etcdctl get a`;
+    const { stdout, stderr } = await raftdeck(['run', 'sh', '-c', script, process.execPath], {
+      BIN,
+    }).exit;
+    expect(stderr).toContain('context deadline exceeded');
+    expect(stdout).toBe(
+      'Responses are delayed by 60 s until heal\nput failed\nget failed\nHealed the cluster\na\nb\n',
+    );
+  });
+
   it.runIf(has('etcdctl'))('acts on a saved local cluster', inFull, async () => {
     const env = { RAFTDECK_DATA_DIR: await tempDir(), RAFTDECK_RUN_URL: '' };
     const json = async (...args: string[]) => {
@@ -243,9 +258,13 @@ describe('raftdeck fault', () => {
     expect(`${await errorOutput}`).toContain('compacted');
     await json('fault', 'connections-cut', 'dev');
 
+    expect(await json('fault', 'slow', 'dev')).toMatchObject({ count: 3 });
+    expect(ctl('get', 'a', '--command-timeout=500ms').stderr).toContain('deadline exceeded');
+
     await json('fault', 'leader-dies', 'dev');
     expect(await nodePids(env.RAFTDECK_DATA_DIR)).toHaveLength(2);
     await json('fault', 'heal', 'dev');
+    expect(ctl('get', 'a', '--print-value-only').stdout).toContain('b');
     expect(await nodePids(env.RAFTDECK_DATA_DIR)).toHaveLength(3);
   });
 });

@@ -5,8 +5,13 @@ export const FAILURES = [
   'connections-cut',
   'lease-expires',
   'watch-compacted',
+  'slow',
 ] as const;
 export type Failure = (typeof FAILURES)[number];
+
+/** The delay of `slow`. The default exceeds the 5 s of etcdctl and of many other clients. */
+export const DEFAULT_SLOW_MS = 10_000;
+export const MAX_SLOW_MS = 60_000;
 
 /** What a test can do to a chosen node of a temporary cluster. */
 export const NODE_ACTIONS = ['stop', 'kill', 'pause', 'isolate'] as const;
@@ -19,6 +24,6 @@ export function takesPrefix(failure: string): boolean {
 export interface FailureResult {
   /** The leader when the failure was triggered. */
   leader: string;
-  /** The number of killed nodes, responses to lose, cut connections, expired leases or held watches. */
+  /** The number of killed or slow nodes, responses to lose, cut connections, expired leases or held watches. */
   count: number;
 }

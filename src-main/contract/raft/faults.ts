@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster, MAX_KEY_BYTES, nodeName } from '../fields.ts';
-import { FAILURES, type FailureResult } from './failures.ts';
+import { FAILURES, type FailureResult, MAX_SLOW_MS } from './failures.ts';
 
 /** Replaces the app's login for this call. Local clusters only. */
 const user = z
@@ -33,7 +33,14 @@ export const FAULT_CALLS = {
     input: inCluster({
       nodes: z
         .array(
-          z.object({ node: nodeName, links: z.array(linkFault).max(64), disk: diskFault }).strict(),
+          z
+            .object({
+              node: nodeName,
+              links: z.array(linkFault).max(64),
+              disk: diskFault,
+              responseDelayMs: z.number().int().min(0).max(MAX_SLOW_MS).optional(),
+            })
+            .strict(),
         )
         .min(1)
         .max(64),
@@ -51,6 +58,8 @@ export const FAULT_CALLS = {
       prefix: z.string().max(MAX_KEY_BYTES).optional(),
       /** Limits `lease-expires` to one lease, in any spelling that etcdctl prints. */
       lease: z.string().max(64).optional(),
+      /** The delay of `slow`. */
+      delayMs: z.number().int().min(1).max(MAX_SLOW_MS).optional(),
       user,
     }),
     output: gives<FailureResult>(),

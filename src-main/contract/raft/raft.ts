@@ -30,6 +30,8 @@ export interface FaultsView {
     lossPerMille: number;
   }[];
   disk: { syncDelayMs: number; error: 'none' | 'full' | 'broken' };
+  /** How long the responses to clients are held back. Absent if they are not. */
+  responseDelayMs?: number | undefined;
   /** When the faults are cleared automatically; null if they are not. */
   endsAtMs: number | null;
 }

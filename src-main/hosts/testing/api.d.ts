@@ -73,13 +73,17 @@ export type Failure =
   /** Expires leases immediately, even while they are kept alive. */
   | 'lease-expires'
   /** Every open watch misses some revisions, and is cancelled because they are compacted. */
-  | 'watch-compacted';
+  | 'watch-compacted'
+  /** Calls on keys, leases and locks are applied, but their responses arrive late, until `heal` or `reset`. */
+  | 'slow';
 
 export interface FailureOptions {
   /** Limits `lost-response` to writes to keys with this prefix, and `lease-expires` to the leases of such keys. */
   prefix?: string | undefined;
   /** Limits `lease-expires` to one lease. A string is hexadecimal, as etcdctl prints it. */
   lease?: string | bigint | undefined;
+  /** For `slow`: the delay of each response, up to a minute. Default: 10 seconds. */
+  delayMs?: number | undefined;
   /** For `watch-compacted`: makes the changes that the watches miss. */
   meanwhile?: (() => unknown) | undefined;
 }
@@ -87,7 +91,7 @@ export interface FailureOptions {
 export interface FailureResult {
   /** The name of the leader when the failure was triggered. */
   leader: string;
-  /** The number of killed nodes, responses to lose, cut connections, expired leases or held watches. */
+  /** The number of killed or slow nodes, responses to lose, cut connections, expired leases or held watches. */
   count: number;
   /**
    * Resolves once the failure has happened, which only `lost-response` has not when `fail` returns. Rejects after the
@@ -140,7 +144,7 @@ export interface Cluster extends AsyncDisposable {
   reset(): Promise<void>;
   /** Triggers a failure. Rejects if there is no lease or watch for it to affect. */
   fail(failure: Failure, options?: FailureOptions): Promise<FailureResult>;
-  /** Restarts, resumes and reconnects the nodes, and cancels the losses of responses that are still pending. */
+  /** Restarts, resumes and reconnects the nodes, releases delayed responses, and cancels the pending losses. */
   heal(): Promise<void>;
   /** Saves the logs, the requests and a snapshot in a new folder that outlives the cluster. It revives the nodes. */
   keep(): Promise<Kept>;

@@ -61,6 +61,7 @@ export function checkFailureOptions(failure: Failure, options: FailureOptions, w
   const known = takesPrefix(failure) ? ['prefix'] : [];
   if (failure === 'lease-expires') known.push('lease');
   if (failure === 'watch-compacted') known.push('meanwhile');
+  if (failure === 'slow') known.push('delayMs');
   warnOfUnknown(options, known, warn);
 }
 

@@ -15,6 +15,7 @@ import { lockService } from './lock.ts';
 import { maintenanceService } from './maintenance.ts';
 import { recorderService } from './recorder.ts';
 import { secured } from './secured.ts';
+import { withResponseDelay } from './slow-responses.ts';
 import { watchService } from './watch/watch.ts';
 
 /** Creates etcd's gRPC services for a node, adds those of a Raft `member`, and wraps them all in the auth check. */
@@ -29,15 +30,17 @@ export function createServices(
   const { requests } = backend;
   if (requests !== undefined) requests.userOf = (context) => authenticator.of(context)?.user;
   const isRoot = (context: CallContext) => backend.state.access.isRoot(authenticator.of(context));
+  // The status, the member list and the login stay fast, because the app needs them to heal the member.
+  const mayBeSlow = (service: ServiceImplementation) => withResponseDelay(service, member?.faults);
   const services = [
-    kvService(backend, guard, authenticator),
+    mayBeSlow(kvService(backend, guard, authenticator)),
     watchService(backend, guard, authenticator, deps),
-    leaseService(backend, guard, authenticator, deps.leaseUse),
+    mayBeSlow(leaseService(backend, guard, authenticator, deps.leaseUse)),
     clusterService(backend, guard),
     maintenanceService(backend, guard, authenticator, deps),
     authService(backend, guard, authenticator, deps.secrets.passwords),
-    lockService(backend, guard, authenticator, deps, waiting),
-    electionService(backend, guard, authenticator, deps, waiting),
+    mayBeSlow(lockService(backend, guard, authenticator, deps, waiting)),
+    mayBeSlow(electionService(backend, guard, authenticator, deps, waiting)),
     healthService(() => deps.leaseUse?.check()),
     ...(requests === undefined ? [] : [recorderService(backend, requests)]),
     ...(member === undefined ? [] : createOwnServices(member, isRoot)),

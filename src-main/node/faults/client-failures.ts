@@ -22,6 +22,7 @@ import type { OnExpired } from '../lease/types.ts';
 import { isOpenEnd, keyRangeOf } from '../mvcc/key-range.ts';
 import type { MvccRange, Watcher } from '../mvcc/types.ts';
 import { RpcError, RpcStatus } from '../rpc/status.ts';
+import { type Faults, refusalOfFaults } from './faults.ts';
 
 const LOSS_LEASE_TTL_SECONDS = 3_600;
 /** Held watches resume after this time, in case the caller has crashed. */
@@ -37,6 +38,7 @@ interface Applied {
 interface FailingMember {
   readonly memberId: bigint;
   readonly state: BatchingStateMachine;
+  readonly faults: Faults | undefined;
   readonly requests?: { expired: OnExpired };
   status(): { leader: bigint };
   linearizableRead(): Promise<void>;
@@ -126,7 +128,8 @@ export class ClientFailures {
     return state.range(overlap).count > 0;
   }
 
-  async #perform({ step, prefix, lease }: StepRequest, peer: string | undefined): Promise<number> {
+  async #perform(request: StepRequest, peer: string | undefined): Promise<number> {
+    const { step, prefix, lease } = request;
     switch (step) {
       case FailureStep.PROBE_LEADER:
         return 0;
@@ -147,9 +150,23 @@ export class ClientFailures {
         return Number(await this.#compact());
       case FailureStep.RELEASE_WATCHES:
         return this.#release();
+      case FailureStep.DELAY_RESPONSES:
+        return this.#delayResponses(request.delayMs);
       default:
         throw new RpcError(RpcStatus.INVALID_ARGUMENT, 'raftdeck: faults: unknown step');
     }
+  }
+
+  #delayResponses(responseDelayMs: number): number {
+    const { faults } = this.#member;
+    if (faults === undefined) return 0;
+    const wanted = { ...faults.get(), responseDelayMs, durationMs: 0 };
+    const refusal = refusalOfFaults(wanted);
+    if (refusal !== undefined) {
+      throw new RpcError(RpcStatus.INVALID_ARGUMENT, `raftdeck: faults: ${refusal}`);
+    }
+    faults.set(wanted);
+    return 1;
   }
 
   async #expireLeases(prefix: Buffer, wanted: bigint): Promise<number> {

@@ -223,7 +223,7 @@ describe('a set of faults', () => {
     clock.advance(399.7);
     expect(faults.get()).toMatchObject({ durationMs: 600, links: [{ peer: PEER, delayMs: 5 }] });
     clock.advance(600.3);
-    expect(faults.get()).toEqual({ links: [], disk: { syncDelayMs: 0, error: 0 }, durationMs: 0 });
+    expect(faults.get()).toEqual(FaultSet.fromPartial({ disk: {} }));
     expect(changed).toHaveBeenCalledTimes(2);
   });
 

@@ -55,7 +55,7 @@ export class RunningNode {
     const { faults, memberId } = this.server;
     const peers = this.server.members().filter(({ ID }) => ID !== memberId);
     const links = peers.map(({ ID }) => ({ peer: ID, cutOutgoing: true, cutIncoming: true }));
-    faults?.set(FaultSet.fromPartial({ links }));
+    faults?.set(FaultSet.fromPartial({ ...faults.get(), links }));
   }
 
   async defragment(): Promise<void> {

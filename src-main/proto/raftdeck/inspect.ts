@@ -155,6 +155,8 @@ export const FailureStep = {
   COMPACT: 6,
   /** RELEASE_WATCHES - Every member: resumes the held watches. */
   RELEASE_WATCHES: 7,
+  /** DELAY_RESPONSES - Every member: adds a response delay to its faults, which then have no time limit. */
+  DELAY_RESPONSES: 8,
 } as const;
 
 export type FailureStep = typeof FailureStep[keyof typeof FailureStep];
@@ -168,6 +170,7 @@ export namespace FailureStep {
   export type HOLD_WATCHES = typeof FailureStep.HOLD_WATCHES;
   export type COMPACT = typeof FailureStep.COMPACT;
   export type RELEASE_WATCHES = typeof FailureStep.RELEASE_WATCHES;
+  export type DELAY_RESPONSES = typeof FailureStep.DELAY_RESPONSES;
 }
 
 export interface RaftRequest {
@@ -348,6 +351,8 @@ export interface FaultSet {
     | undefined;
   /** The faults are cleared after this time. With 0, they last until they are replaced or the process exits. */
   durationMs: number;
+  /** The time for which the response to a client's call on keys, leases, locks or elections is held back. */
+  responseDelayMs: number;
 }
 
 /** The faults on the link between this member and a peer. */
@@ -374,11 +379,13 @@ export interface StepRequest {
   prefix: Buffer;
   /** Selects one lease; 0 for all. */
   lease: bigint;
+  /** For DELAY_RESPONSES. */
+  delayMs: number;
 }
 
 export interface StepResponse {
   isLeader: boolean;
-  /** The number of connections, leases or watches that the step affected. */
+  /** The number of connections, leases, watches or members that the step affected. */
   count: number;
 }
 
@@ -1976,7 +1983,7 @@ export const FaultGetRequest: MessageFns<FaultGetRequest> = {
 };
 
 function createBaseFaultSet(): FaultSet {
-  return { links: [], disk: undefined, durationMs: 0 };
+  return { links: [], disk: undefined, durationMs: 0, responseDelayMs: 0 };
 }
 
 export const FaultSet: MessageFns<FaultSet> = {
@@ -1989,6 +1996,9 @@ export const FaultSet: MessageFns<FaultSet> = {
     }
     if (message.durationMs !== 0) {
       writer.uint32(24).uint32(message.durationMs);
+    }
+    if (message.responseDelayMs !== 0) {
+      writer.uint32(32).uint32(message.responseDelayMs);
     }
     return writer;
   },
@@ -2030,6 +2040,14 @@ export const FaultSet: MessageFns<FaultSet> = {
             message.durationMs = reader.uint32();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.responseDelayMs = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2050,6 +2068,7 @@ export const FaultSet: MessageFns<FaultSet> = {
     message.links = object.links?.map((e) => LinkFault.fromPartial(e)) || [];
     message.disk = (object.disk !== undefined && object.disk !== null) ? DiskFault.fromPartial(object.disk) : undefined;
     message.durationMs = object.durationMs ?? 0;
+    message.responseDelayMs = object.responseDelayMs ?? 0;
     return message;
   },
 };
@@ -2228,7 +2247,7 @@ export const DiskFault: MessageFns<DiskFault> = {
 };
 
 function createBaseStepRequest(): StepRequest {
-  return { step: 0, prefix: Buffer.alloc(0), lease: 0n };
+  return { step: 0, prefix: Buffer.alloc(0), lease: 0n, delayMs: 0 };
 }
 
 export const StepRequest: MessageFns<StepRequest> = {
@@ -2244,6 +2263,9 @@ export const StepRequest: MessageFns<StepRequest> = {
         throw new globalThis.Error("value provided for field message.lease of type int64 too large");
       }
       writer.uint32(24).int64(message.lease);
+    }
+    if (message.delayMs !== 0) {
+      writer.uint32(32).uint32(message.delayMs);
     }
     return writer;
   },
@@ -2285,6 +2307,14 @@ export const StepRequest: MessageFns<StepRequest> = {
             message.lease = reader.int64() as bigint;
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.delayMs = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2305,6 +2335,7 @@ export const StepRequest: MessageFns<StepRequest> = {
     message.step = object.step ?? 0;
     message.prefix = object.prefix ?? Buffer.alloc(0);
     message.lease = (object.lease !== undefined && object.lease !== null) ? BigInt(object.lease) : 0n;
+    message.delayMs = object.delayMs ?? 0;
     return message;
   },
 };

@@ -7,9 +7,15 @@ import { type Clock, settlesWithin, sleep } from '#base/clock.ts';
 import { CodedError } from '#base/errors.ts';
 import { newLossLease } from '#base/loss-lease.ts';
 import { hexToLease, parseLeaseId } from '#contract/leases/lease-id.ts';
-import { FAILURES, type Failure, type FailureResult } from '#contract/raft/failures.ts';
+import {
+  DEFAULT_SLOW_MS,
+  FAILURES,
+  type Failure,
+  type FailureResult,
+  MAX_SLOW_MS,
+} from '#contract/raft/failures.ts';
 import { failuresMessage } from '#messages/failures.ts';
-import { FailureStep, type StepRequest, type StepResponse } from '#proto/raftdeck/inspect.ts';
+import { FailureStep, StepRequest, type StepResponse } from '#proto/raftdeck/inspect.ts';
 
 const LEADER_WITHIN_MS = 20_000;
 const PROBE_INTERVAL_MS = 20;
@@ -36,6 +42,8 @@ export interface FailureOptions {
   prefix?: string | undefined;
   /** Limits `lease-expires` to one lease. A string is hexadecimal. */
   lease?: string | bigint | undefined;
+  /** The delay of `slow`. A string comes from the query of a URL. */
+  delayMs?: number | string | undefined;
   /** Runs while the watches of `watch-compacted` are behind. */
   meanwhile?: (() => unknown) | undefined;
 }
@@ -44,7 +52,7 @@ export interface FailureOptions {
 export async function triggerFailure(
   target: FailureTarget,
   failure: Failure,
-  { prefix = '', lease, meanwhile }: FailureOptions = {},
+  { prefix = '', lease, delayMs = DEFAULT_SLOW_MS, meanwhile }: FailureOptions = {},
   lossLease: bigint = newLossLease(),
 ): Promise<FailureResult> {
   if (!FAILURES.includes(failure)) {
@@ -54,7 +62,8 @@ export async function triggerFailure(
       failuresMessage('unknownFailure', { name: failure, names }),
     );
   }
-  const selection = { prefix: Buffer.from(prefix), lease: leaseId(lease) };
+  const selection = { prefix: Buffer.from(prefix), lease: leaseId(lease), delayMs: 0 };
+  if (failure === 'slow') selection.delayMs = checkedDelay(delayMs);
   if (failure === 'lost-response') selection.lease = lossLease;
   const leader = await findLeader(target);
   const on = async (nodes: string[], step: FailureStep): Promise<number> => {
@@ -80,6 +89,8 @@ export async function triggerFailure(
       if (count === 0) throw nothingAffected('noLease');
       return { leader, count };
     }
+    case 'slow':
+      return { leader, count: await on(target.running(), FailureStep.DELAY_RESPONSES) };
     case 'watch-compacted':
       try {
         const count = await on(target.running(), FailureStep.HOLD_WATCHES);
@@ -96,7 +107,7 @@ export async function triggerFailure(
 /** Returns the name of the leader, and waits for an election that is in progress. Throws NoLeader. */
 export async function findLeader(target: FailureTarget): Promise<string> {
   const { clock } = target;
-  const request = { step: FailureStep.PROBE_LEADER, prefix: Buffer.alloc(0), lease: 0n };
+  const request = StepRequest.create({ step: FailureStep.PROBE_LEADER });
   const deadlineMs = clock.nowMs() + (target.timeoutMs ?? LEADER_WITHIN_MS);
   while (target.running().length >= target.quorum && clock.nowMs() < deadlineMs) {
     const probes = target.running().map(async (node) => {
@@ -122,6 +133,15 @@ async function finish(meanwhile: Promise<unknown>, clock: Clock): Promise<unknow
 
 function nothingAffected(id: 'noLease' | 'noWatch'): Error {
   return new CodedError('NotFound', failuresMessage(id), { hint: failuresMessage(`${id}Hint`) });
+}
+
+function checkedDelay(given: number | string): number {
+  const delayMs = Number(given);
+  if (Number.isInteger(delayMs) && delayMs >= 1 && delayMs <= MAX_SLOW_MS) return delayMs;
+  throw new CodedError(
+    'InvalidArgument',
+    failuresMessage('badDelay', { max: String(MAX_SLOW_MS) }),
+  );
 }
 
 /** Returns 0, which selects every lease, only if no lease is given. */

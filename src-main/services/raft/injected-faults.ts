@@ -127,10 +127,13 @@ export class InjectedFaults implements Disposable {
 }
 
 /** A link that was healed on its own stays in the set, with all its values at zero. */
-function isActive({ links, disk, endsAtMs }: FaultsView, nowMs: number): boolean {
+function isActive(
+  { links, disk, responseDelayMs = 0, endsAtMs }: FaultsView,
+  nowMs: number,
+): boolean {
   if (endsAtMs !== null && endsAtMs <= nowMs) return false;
   const hasLinkFault = links.some(
     (link) => link.cutOutgoing || link.cutIncoming || link.delayMs > 0 || link.lossPerMille > 0,
   );
-  return hasLinkFault || disk.syncDelayMs > 0 || disk.error !== 'none';
+  return hasLinkFault || responseDelayMs > 0 || disk.syncDelayMs > 0 || disk.error !== 'none';
 }

@@ -197,13 +197,15 @@ export function logEventOf(event: LogEvent, startMs: number, node: string): Raft
   };
 }
 
-export function faultsOf({ links, disk, durationMs }: FaultSet, names: Names, nowMs: number) {
+export function faultsOf(faults: FaultSet, names: Names, nowMs: number) {
+  const { links, disk, responseDelayMs, durationMs } = faults;
   const view: FaultsView = {
     links: links.map((link) => ({ ...link, peer: nameOf(link.peer, names) ?? '' })),
     disk: {
       syncDelayMs: disk?.syncDelayMs ?? 0,
       error: DISK_ERRORS[disk?.error ?? DiskError.NONE],
     },
+    ...(responseDelayMs > 0 && { responseDelayMs }),
     endsAtMs: durationMs === 0 ? null : nowMs + durationMs,
   };
   return view;
@@ -211,7 +213,7 @@ export function faultsOf({ links, disk, durationMs }: FaultSet, names: Names, no
 
 /** `idOf` throws for an unknown name. */
 export function faultSetOf(
-  wanted: Pick<FaultsView, 'links' | 'disk'>,
+  wanted: Pick<FaultsView, 'links' | 'disk' | 'responseDelayMs'>,
   durationMs: number,
   idOf: (name: string) => string,
 ): FaultSet {
@@ -219,6 +221,7 @@ export function faultSetOf(
   return FaultSet.fromPartial({
     links: wanted.links.map((link) => ({ ...link, peer: hexToId(idOf(link.peer)) })),
     disk: { syncDelayMs: wanted.disk.syncDelayMs, error: errors[wanted.disk.error] },
+    responseDelayMs: wanted.responseDelayMs ?? 0,
     durationMs,
   });
 }

@@ -152,10 +152,10 @@ export class RaftInspector implements Disposable {
       if (id === null) throw failure('NotFound', featuresMessage('memberIdUnknown', { name }));
       return id;
     };
-    const sets = input.nodes.map(({ node, links, disk }) => ({
+    const sets = input.nodes.map(({ node, ...faults }) => ({
       node,
       url: this.#urlOf(node),
-      faults: faultSetOf({ links, disk }, input.durationMs ?? 0, idOf),
+      faults: faultSetOf(faults, input.durationMs ?? 0, idOf),
     }));
     await allOf(sets.map(({ node, url, faults }) => this.#replaceFaults(node, url, faults)));
     this.#poller.runSoon();

@@ -46,6 +46,12 @@ const en = {
   'watch-compacted_remedy':
     'Reads the keys again, replaces its cache, and watches from the revision after that read.',
   'watch-compacted_done': { one: '{n} watch fell behind', other: '{n} watches fell behind' },
+
+  slow: 'Responses are slow',
+  slow_effect:
+    'Calls on keys, leases and locks are applied, but their responses arrive ten seconds late until you heal the cluster, also in this app.',
+  slow_remedy: 'Gives each call a deadline, and treats a write that timed out as unknown.',
+  slow_done: { one: '{n} node responds slowly', other: '{n} nodes respond slowly' },
 } as const;
 
 const zh: Translation<typeof en> = {
@@ -88,6 +94,12 @@ const zh: Translation<typeof en> = {
     '每个活动监听都会错过两个修订版本并被取消。压缩会永久删除所有键的历史。',
   'watch-compacted_remedy': '重新读取键，替换其缓存，并从该次读取之后的修订版本开始监听。',
   'watch-compacted_done': '{n} 个监听已落后',
+
+  slow: '响应变慢',
+  slow_effect:
+    '对键、租约和锁的调用会被应用，但在你恢复集群之前，响应会延迟十秒，本应用的调用也是如此。',
+  slow_remedy: '为每次调用设置截止时间，并将超时的写入视为结果未知。',
+  slow_done: '{n} 个节点的响应已变慢',
 };
 
 export const clientMessages: Messages<typeof en> = { en, zh };

@@ -65,6 +65,7 @@ class FaultEdit {
         node: name,
         links: structuredClone(faults?.links ?? []),
         disk: { ...(faults?.disk ?? { syncDelayMs: 0, error: 'none' as const }) },
+        ...(faults?.responseDelayMs && { responseDelayMs: faults.responseDelayMs }),
       };
     });
   }
@@ -119,6 +120,7 @@ export function planWithout(members: readonly RaftMemberView[], fault: ActiveFau
   else if (kind === 'delay') edit.link(node, peer, { delayMs: 0 });
   else if (kind === 'loss') edit.link(node, peer, { lossPerMille: 0 });
   else if (kind === 'slowDisk') edit.disk(node, { syncDelayMs: 0 });
+  else if (kind === 'slowResponses') edit.of(node).responseDelayMs = 0;
   else if (kind === 'fullDisk' || kind === 'brokenDisk') edit.disk(node, { error: 'none' });
   return edit.plan();
 }
@@ -135,6 +137,7 @@ export interface ActiveFault {
     | 'slowDisk'
     | 'fullDisk'
     | 'brokenDisk'
+    | 'slowResponses'
     | 'paused'
     /** The process is not running. */
     | 'down';
@@ -160,7 +163,7 @@ export function activeFaults({ members }: { members: readonly FaultedMember[] })
       add({ kind: 'down', node, peer: '', amount: 0, endsAtMs: null });
     }
     if (faults === null) continue;
-    const { endsAtMs, links, disk } = faults;
+    const { endsAtMs, links, disk, responseDelayMs = 0 } = faults;
     for (const { peer, cutOutgoing, cutIncoming, delayMs, lossPerMille } of links) {
       const cut = { node, peer, amount: 0, endsAtMs };
       if (cutOutgoing && cutIncoming) add({ kind: 'cutBoth', ...cut });
@@ -171,6 +174,7 @@ export function activeFaults({ members }: { members: readonly FaultedMember[] })
     }
     const own = { node, peer: '', endsAtMs };
     if (disk.syncDelayMs > 0) add({ kind: 'slowDisk', ...own, amount: disk.syncDelayMs });
+    if (responseDelayMs > 0) add({ kind: 'slowResponses', ...own, amount: responseDelayMs });
     if (disk.error === 'full') add({ kind: 'fullDisk', ...own, amount: 0 });
     if (disk.error === 'broken') add({ kind: 'brokenDisk', ...own, amount: 0 });
   }

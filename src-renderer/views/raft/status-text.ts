@@ -238,6 +238,7 @@ export function activeText({ kind, node, peer, amount }: ActiveFault, w: RaftTra
     slowDisk: 'actSlowDisk',
     fullDisk: 'actFullDisk',
     brokenDisk: 'actBrokenDisk',
+    slowResponses: 'actSlowResponses',
     paused: 'actPaused',
     down: 'actDown',
   } as const;

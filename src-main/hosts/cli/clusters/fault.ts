@@ -2,6 +2,7 @@
 
 import { CodedError } from '#base/errors.ts';
 import {
+  DEFAULT_SLOW_MS,
   type Failure,
   type FailureResult,
   NODE_ACTIONS,
@@ -23,14 +24,18 @@ export interface FaultOptions extends CommonOptions, Pick<CredentialFlags, 'user
   prefix?: string;
   lease?: string;
   node?: string;
+  /** In milliseconds. */
+  delay?: number;
 }
 
-const SUMMARIES: Record<FaultName, (result: Result) => string> = {
+const SUMMARIES: Record<FaultName, (result: Result, options: FaultOptions) => string> = {
   'leader-dies': ({ leader }) => `Killed the leader, ${leader}`,
   'lost-response': () => 'The next write will be applied, but its response will be lost',
   'connections-cut': ({ count }) => `Connections cut: ${count}`,
   'lease-expires': ({ count }) => `Leases expired: ${count}`,
   'watch-compacted': ({ count }) => `Watches left behind a compaction: ${count}`,
+  slow: (_, { delay = DEFAULT_SLOW_MS }) =>
+    `Responses are delayed by ${delay / 1_000} s until heal`,
   stop: ({ node }) => `Stopped ${node}`,
   kill: ({ node }) => `Killed ${node}`,
   pause: ({ node }) => `Paused ${node}`,
@@ -46,10 +51,16 @@ export async function runFault(
   output: Output,
 ): Promise<number> {
   const cluster = named ?? (await clusterOfFolder(options.dataDir));
-  const { prefix, lease, node } = options;
-  const selection = { ...(prefix && { prefix }), ...(lease && { lease }), ...(node && { node }) };
+  const { prefix, lease, node, delay } = options;
+  const selection = {
+    ...(prefix && { prefix }),
+    ...(lease && { lease }),
+    ...(node && { node }),
+    ...(delay && { delayMs: String(delay) }),
+  };
   if (prefix !== undefined && !takesPrefix(name)) throw notFor('--prefix', name);
   if (lease !== undefined && name !== 'lease-expires') throw notFor('--lease', name);
+  if (delay !== undefined && name !== 'slow') throw notFor('--delay', name);
   const isOnNode = NODE_ACTIONS.some((action) => action === name);
   if (node !== undefined && !isOnNode && name !== 'heal') throw notFor('--node', name);
   if (cluster !== undefined && (isOnNode || node !== undefined || name === 'happened')) {
@@ -64,7 +75,7 @@ export async function runFault(
     : withLogin(options, output, (login) =>
         inNamed(name as Failure | 'heal', cluster, selection, options, login),
       ));
-  output.out(`${options.json ? JSON.stringify(result) : SUMMARIES[name](result)}\n`);
+  output.out(`${options.json ? JSON.stringify(result) : SUMMARIES[name](result, options)}\n`);
   return EXIT_OK;
 }
 
@@ -137,7 +148,7 @@ async function inSaved(
     const input = { clusterId, ...(user && { user }) };
     return failure === 'heal'
       ? client.call('faults.heal', input)
-      : client.call('faults.trigger', { ...input, failure, ...selection });
+      : client.call('faults.trigger', { ...input, failure, ...selection, delayMs: options.delay });
   });
 }
 

@@ -10,7 +10,7 @@ import type { Query } from '../run/run-control.ts';
 export async function performOnUp(
   supervisor: ClusterSupervisor,
   name: string,
-  { prefix, lease, user, password = '' }: Query,
+  { prefix, lease, delayMs, user, password = '' }: Query,
 ): Promise<unknown> {
   const { id } = supervisor.definition;
   const cluster = unlistedCluster(
@@ -28,7 +28,8 @@ export async function performOnUp(
     assertCan('faults');
     const { raft } = await cluster.equipped();
     if (name === 'heal') return await raft.healAll();
-    return await raft.trigger({ clusterId: id, failure: name as Failure, prefix, lease });
+    const options = { prefix, lease, delayMs: delayMs === undefined ? undefined : Number(delayMs) };
+    return await raft.trigger({ clusterId: id, failure: name as Failure, ...options });
   } finally {
     cluster.disconnect();
   }

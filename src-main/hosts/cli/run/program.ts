@@ -1,10 +1,10 @@
 /** Defines the flags of `raftdeck run` and `raftdeck fault`. */
-import { Argument, type Command } from 'commander';
-import { FAILURES, NODE_ACTIONS } from '#contract/raft/failures.ts';
+import { Argument, type Command, InvalidArgumentError } from 'commander';
+import { DEFAULT_SLOW_MS, FAILURES, MAX_SLOW_MS, NODE_ACTIONS } from '#contract/raft/failures.ts';
 import { MAX_NODES } from '#supervisor/limits.ts';
 import { addClusterOptions } from '../clusters/cluster-options.ts';
 import type { FaultName, FaultOptions } from '../clusters/fault.ts';
-import { CONFIRM_HELP, DATA_DIR_HELP, folder, integer, nonEmpty } from '../options.ts';
+import { CONFIRM_HELP, DATA_DIR_HELP, durationMs, folder, integer, nonEmpty } from '../options.ts';
 import type { Output } from '../output/output.ts';
 import type { RunOptions } from './run.ts';
 
@@ -35,6 +35,7 @@ Failures:
   connections-cut   close every client connection
   lease-expires     expire leases now, even while they are kept alive
   watch-compacted   every open watch falls behind a compaction, which deletes the history
+  slow              calls are applied, but their responses arrive late, until heal
   heal              start the stopped nodes and cancel pending faults
 
 Only inside "raftdeck run":
@@ -44,6 +45,7 @@ Only inside "raftdeck run":
 Examples:
   raftdeck fault leader-dies dev
   raftdeck fault lease-expires dev --prefix /locks/
+  raftdeck fault slow dev --delay 3s
   raftdeck fault connections-cut up
   raftdeck run -- sh -c 'raftdeck fault lost-response && ./deploy.sh'`;
 
@@ -53,6 +55,12 @@ const ONLY_BUNDLED =
 /** Names may be separated by commas. A template may contain them. */
 function variables(entry: string, before: string[] = []): string[] {
   return [...before, ...(entry.includes('=') ? [entry] : nonEmpty(entry).split(','))];
+}
+
+function delay(text: string): number {
+  const ms = durationMs(text);
+  if (ms <= MAX_SLOW_MS) return ms;
+  throw new InvalidArgumentError(`It must be at most ${MAX_SLOW_MS / 1_000}s.`);
 }
 
 export function addRun(program: Command, output: Output, report: (exitCode: number) => void): void {
@@ -83,6 +91,7 @@ export function addRun(program: Command, output: Output, report: (exitCode: numb
     .argument('[cluster]', 'a local cluster, or "up" (default: that of "raftdeck run")')
     .option('--prefix <prefix>', 'affect only the writes or leases of these keys', nonEmpty)
     .option('--lease <id>', 'expire only this lease (hexadecimal)', nonEmpty)
+    .option('--delay <duration>', `delay of slow (default: ${DEFAULT_SLOW_MS / 1_000}s)`, delay)
     .option('--node <name>', 'the node to act on: n1, n2 and so on, or leader', nonEmpty)
     .option('--user <name[:password]>', 'log in as this user, who needs the root role', nonEmpty)
     .option('--password <password>', 'visible in process lists, unlike ETCDCTL_PASSWORD', nonEmpty)

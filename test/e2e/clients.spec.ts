@@ -37,7 +37,7 @@ test('explains why a stale compare-and-swap failed', async ({ page, target }) =>
   expect(await runCode(page, 'request-command', 'etcdctl')).toContain('FAILURE');
 });
 
-test('explains the expiry of a lease that was never renewed', async ({ page, target }) => {
+test('explains the expiry of a lease that was never renewed', inFull, async ({ page, target }) => {
   await startRecording(page);
   await examples.start('lost-lease', target.nodes[2]);
   await rowsOf(page, '[data-method=LeaseExpired]').click();
@@ -48,35 +48,39 @@ test('explains the expiry of a lease that was never renewed', async ({ page, tar
   await screenshots(page, 'clients-expiry');
 });
 
-test('explains why a watch on the wrong prefix gets no events', async ({ page, target }) => {
-  await startRecording(page);
-  await examples.start('wrong-prefix', target.nodes[0]);
-  // A client gets another row once its process is known.
-  await page
-    .getByTestId('client-row')
-    .filter({ hasText: '1 watch' })
-    .filter({ hasText: named('wrong-prefix') })
-    .click();
+test(
+  'explains why a watch on the wrong prefix gets no events',
+  inFull,
+  async ({ page, target }) => {
+    await startRecording(page);
+    await examples.start('wrong-prefix', target.nodes[0]);
+    // A client gets another row once its process is known.
+    await page
+      .getByTestId('client-row')
+      .filter({ hasText: '1 watch' })
+      .filter({ hasText: named('wrong-prefix') })
+      .click();
 
-  await expect(page.getByTestId('client-watch')).toHaveText(
-    /shop\/settings\/\*\s+No events, and no key exists in this range/,
-  );
-  await expect(rowsOf(page, '')).toHaveText([/Watch\s+shop\/settings/, /Put\s+\/shop\/settings/]);
-  await screenshots(page, 'clients-watch');
-  expect(await stumbles(page)).toEqual([]);
+    await expect(page.getByTestId('client-watch')).toHaveText(
+      /shop\/settings\/\*\s+No events, and no key exists in this range/,
+    );
+    await expect(rowsOf(page, '')).toHaveText([/Watch\s+shop\/settings/, /Put\s+\/shop\/settings/]);
+    await screenshots(page, 'clients-watch');
+    expect(await stumbles(page)).toEqual([]);
 
-  // The key confirms it, and the recording continues in other views.
-  await rowsOf(page, '[data-method=Put]').click();
-  await page.getByTestId('request-open-key').click();
-  await expect(page.getByTestId('key-writer')).toContainText(named('wrong-prefix'));
-  await expect(page.getByTestId('key-watchers')).toHaveCount(0);
-  await expect(page.getByTestId('nav-clients')).toContainText('REC');
-  const watch = target.client.watch({ key: '/shop/settings/currency' }, () => {});
-  await expect(page.getByTestId('key-watchers').getByRole('button')).toHaveCount(1);
-  await screenshots(page, 'clients-key');
-  expect(await stumbles(page)).toEqual([]);
-  watch.cancel();
-});
+    // The key confirms it, and the recording continues in other views.
+    await rowsOf(page, '[data-method=Put]').click();
+    await page.getByTestId('request-open-key').click();
+    await expect(page.getByTestId('key-writer')).toContainText(named('wrong-prefix'));
+    await expect(page.getByTestId('key-watchers')).toHaveCount(0);
+    await expect(page.getByTestId('nav-clients')).toContainText('REC');
+    const watch = target.client.watch({ key: '/shop/settings/currency' }, () => {});
+    await expect(page.getByTestId('key-watchers').getByRole('button')).toHaveCount(1);
+    await screenshots(page, 'clients-key');
+    expect(await stumbles(page)).toEqual([]);
+    watch.cancel();
+  },
+);
 
 test(
   'filters a flood of requests, masks secrets, and stops recording',

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { EtcdConnection } from '#remote/connection.ts';
 import { fillStore } from '#services/kubernetes/testing/fill-store.ts';
+import { inFull } from '../support/full.ts';
 import { stumbles } from './a11y.ts';
 import { expect, goTo, ownApp, screenshots, sidebarViews, test } from './fixtures.ts';
 import { importFrom } from './keys/editing.ts';
@@ -280,27 +281,25 @@ test(
   },
 );
 
-test(
-  'Hide values hides Kubernetes objects and their manifests',
-  ownApp,
-  async ({ page, target: { client, nodes } }) => {
-    const key = '/registry/configmaps/shop/flavours';
-    const metadata = { name: 'flavours', namespace: 'shop' };
-    const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { flavour: WORD } };
-    const etcd = new EtcdConnection(nodes);
-    await fillStore(etcd).finally(() => etcd.dispose());
-    const { header } = await client.put(key, JSON.stringify(object));
-    await page.getByTestId('open-palette').click();
-    await page.getByTestId('palette-hide-values').click();
-    await goTo(page, 'kubernetes');
-    await expectHidden(page, 'kubernetes-group', /./);
-    await open(page, 'keys', { key, rev: String(header?.revision) });
-    await page.getByTestId('key-pane').getByTestId('manifests-open').click();
-    await expectHidden(page, 'manifests-dialog');
-    await screenshots(page, 'hidden-manifests');
-    await expectRevealable(page, 'manifests-dialog');
-  },
-);
+test('Hide values hides Kubernetes objects and their manifests', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page, target: { client, nodes } }) => {
+  const key = '/registry/configmaps/shop/flavours';
+  const metadata = { name: 'flavours', namespace: 'shop' };
+  const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { flavour: WORD } };
+  const etcd = new EtcdConnection(nodes);
+  await fillStore(etcd).finally(() => etcd.dispose());
+  const { header } = await client.put(key, JSON.stringify(object));
+  await page.getByTestId('open-palette').click();
+  await page.getByTestId('palette-hide-values').click();
+  await goTo(page, 'kubernetes');
+  await expectHidden(page, 'kubernetes-group', /./);
+  await open(page, 'keys', { key, rev: String(header?.revision) });
+  await page.getByTestId('key-pane').getByTestId('manifests-open').click();
+  await expectHidden(page, 'manifests-dialog');
+  await screenshots(page, 'hidden-manifests');
+  await expectRevealable(page, 'manifests-dialog');
+});
 
 test('the details of a masked row wait for Reveal', async ({ page, target: { client } }) => {
   const key = `${FOLDER}db/password`;

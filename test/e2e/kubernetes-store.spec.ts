@@ -28,58 +28,56 @@ test.afterEach(async () => {
   await member.dispose();
 });
 
-test(
-  'a Kubernetes store is connected read-only, summarised and exported',
-  ownApp,
-  async ({ page }) => {
-    await fillStore(etcd);
-    await put(SETTINGS, storedValue(SETTINGS));
-    await put(LONG_KEY, Buffer.from(`k8s:enc:aescbc:v1:key1:${'x'.repeat(40_000)}`));
-    await etcd.deleteRange({ key: Buffer.from('/registry/jobs/shop/migrate') });
-    await expect(page.getByTestId('nav-keys')).toBeVisible();
-    await expect(page.getByTestId('nav-kubernetes')).toHaveCount(0);
-    await addRemote(page, member.clientUrl);
-    await expect(page.getByText('Connected read-only')).toBeVisible();
-    await goTo(page, 'kubernetes');
-    await expect(page.getByTestId('kubernetes-summary')).toContainText('51 objects');
-    await expect(page.getByTestId('read-only-offer')).toHaveCount(0);
-    const group = (id: string) => page.locator(`[data-testid=kubernetes-group][data-id="${id}"]`);
-    await expect(group('minions')).toContainText('Node');
-    expect(await stumbles(page)).toEqual([]);
-    await screenshots(page, 'kubernetes-kinds');
+test('a Kubernetes store is connected read-only, summarised and exported', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page }) => {
+  await fillStore(etcd);
+  await put(SETTINGS, storedValue(SETTINGS));
+  await put(LONG_KEY, Buffer.from(`k8s:enc:aescbc:v1:key1:${'x'.repeat(40_000)}`));
+  await etcd.deleteRange({ key: Buffer.from('/registry/jobs/shop/migrate') });
+  await expect(page.getByTestId('nav-keys')).toBeVisible();
+  await expect(page.getByTestId('nav-kubernetes')).toHaveCount(0);
+  await addRemote(page, member.clientUrl);
+  await expect(page.getByText('Connected read-only')).toBeVisible();
+  await goTo(page, 'kubernetes');
+  await expect(page.getByTestId('kubernetes-summary')).toContainText('51 objects');
+  await expect(page.getByTestId('read-only-offer')).toHaveCount(0);
+  const group = (id: string) => page.locator(`[data-testid=kubernetes-group][data-id="${id}"]`);
+  await expect(group('minions')).toContainText('Node');
+  expect(await stumbles(page)).toEqual([]);
+  await screenshots(page, 'kubernetes-kinds');
 
-    await page.getByRole('tab', { name: 'Namespaces' }).click();
-    await group('shop').getByTestId('kubernetes-export-row').click();
-    await expect(page.getByTestId('manifests-notes')).toContainText('Skipped Secrets');
-    await expectAccessible(page, 'manifests-dialog');
-    await screenshots(page, 'kubernetes-export');
-    await page.getByTestId('manifests-dialog').locator('button.primary').click();
-    await expect(page.getByTestId('manifests-notes')).toContainText('Secrets are in clear text');
-    await expect(page.getByTestId('manifests-preview')).toContainText('not in the preview');
-    await expect(page.getByTestId('manifests-preview')).not.toContainText(/^kind: Secret/m);
-    const saved = await savedBy(page, () => page.getByTestId('manifests-save').click());
-    expect(saved.name).toMatch(/^shop-with-secrets-.*\.yaml$/);
-    expect(readFileSync(saved.path, 'utf8')).toMatch(/^kind: Namespace$.*^kind: Secret$/ms);
-    await expect(page.getByTestId('manifests-steps')).toContainText(
-      /present content.*kubectl\s+create.*Deploy once.*kubectl replace/s,
-    );
-    await screenshots(page, 'kubernetes-steps');
-    await page.keyboard.press('Escape');
+  await page.getByRole('tab', { name: 'Namespaces' }).click();
+  await group('shop').getByTestId('kubernetes-export-row').click();
+  await expect(page.getByTestId('manifests-notes')).toContainText('Skipped Secrets');
+  await expectAccessible(page, 'manifests-dialog');
+  await screenshots(page, 'kubernetes-export');
+  await page.getByTestId('manifests-dialog').locator('button.primary').click();
+  await expect(page.getByTestId('manifests-notes')).toContainText('Secrets are in clear text');
+  await expect(page.getByTestId('manifests-preview')).toContainText('not in the preview');
+  await expect(page.getByTestId('manifests-preview')).not.toContainText(/^kind: Secret/m);
+  const saved = await savedBy(page, () => page.getByTestId('manifests-save').click());
+  expect(saved.name).toMatch(/^shop-with-secrets-.*\.yaml$/);
+  expect(readFileSync(saved.path, 'utf8')).toMatch(/^kind: Namespace$.*^kind: Secret$/ms);
+  await expect(page.getByTestId('manifests-steps')).toContainText(
+    /present content.*kubectl\s+create.*Deploy once.*kubectl replace/s,
+  );
+  await screenshots(page, 'kubernetes-steps');
+  await page.keyboard.press('Escape');
 
-    await group('shop').getByRole('button', { name: 'shop', exact: true }).click();
-    await expect(group('jobs')).toContainText('Deleted');
-    await screenshots(page, 'kubernetes-namespace');
-    await page.getByRole('tab', { name: 'Largest' }).click();
-    await screenshots(page, 'kubernetes-largest');
-    await page.getByRole('tab', { name: 'Encryption' }).click();
-    await expect(page.getByTestId('kubernetes-encryption')).toContainText('stored in clear text');
-    await page.getByRole('button', { name: 'aescbc:key1' }).click();
-    await expect(page.getByRole('tabpanel')).toContainText('kube-prometheus-stack');
-    await page.getByRole('tab', { name: 'Most rewritten' }).click();
-    await page.locator(`[data-key="${SETTINGS}"]`).getByRole('button').first().click();
-    await expect(page).toHaveURL(/keys\?.*key=%2Fregistry%2Fconfigmaps%2Fshop%2Fsettings/);
-  },
-);
+  await group('shop').getByRole('button', { name: 'shop', exact: true }).click();
+  await expect(group('jobs')).toContainText('Deleted');
+  await screenshots(page, 'kubernetes-namespace');
+  await page.getByRole('tab', { name: 'Largest' }).click();
+  await screenshots(page, 'kubernetes-largest');
+  await page.getByRole('tab', { name: 'Encryption' }).click();
+  await expect(page.getByTestId('kubernetes-encryption')).toContainText('stored in clear text');
+  await page.getByRole('button', { name: 'aescbc:key1' }).click();
+  await expect(page.getByRole('tabpanel')).toContainText('kube-prometheus-stack');
+  await page.getByRole('tab', { name: 'Most rewritten' }).click();
+  await page.locator(`[data-key="${SETTINGS}"]`).getByRole('button').first().click();
+  await expect(page).toHaveURL(/keys\?.*key=%2Fregistry%2Fconfigmaps%2Fshop%2Fsettings/);
+});
 
 test('Select all in History exports the deletions that were not loaded', {
   tag: [ownApp.tag, inFull.tag],

@@ -62,10 +62,14 @@ async function showKeys(page: Page, search: string, rowText: string): Promise<vo
   await openRow(page, 'key-row', rowText, 'key-name');
 }
 
-test('Keys shows complete names beside an open key at 1280 px', async ({ page, company: _ }) => {
-  await showKeys(page, HOME, 'circuit-breaker');
-  await expectReadable(page, 'keys-list', { widthsPx: [1280] });
-});
+test(
+  'Keys shows complete names beside an open key at 1280 px',
+  inFull,
+  async ({ page, company: _ }) => {
+    await showKeys(page, HOME, 'circuit-breaker');
+    await expectReadable(page, 'keys-list', { widthsPx: [1280] });
+  },
+);
 
 test.describe('with thousands of keys, nothing is clipped in', {
   tag: [inFull.tag, ownApp.tag],

@@ -67,7 +67,7 @@ test('stopping a cluster needs confirmation, unless that is disabled', inFull, a
   await expect(health).toHaveAttribute('data-health', 'stopped');
 });
 
-test('diagnostics are listed, saved, and free of secrets', async ({ page, dataDir }) => {
+test('diagnostics are listed, saved, and free of secrets', inFull, async ({ page, dataDir }) => {
   await goTo(page, 'logs');
   await page.getByTestId('logs-more').click();
   await page.getByTestId('menu-logs-diagnostics').click();
@@ -96,7 +96,7 @@ test('About shows the versions and the third-party licences', inFull, async ({ p
   await screenshots(page, 'about');
 });
 
-test('the web UI can be installed as a PWA', async ({ page }, testInfo) => {
+test('the web UI can be installed as a PWA', inFull, async ({ page }, testInfo) => {
   test.skip(testInfo.project.name.startsWith('electron'), 'It is one.');
   const devtools = await page.context().newCDPSession(page);
   const { data, errors } = await devtools.send('Page.getAppManifest');

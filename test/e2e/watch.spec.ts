@@ -253,36 +253,37 @@ test.describe('the Watch view', () => {
 });
 
 onEachKind('a watch on', () => {
-  test('resumes after an interruption without missing or repeating events', async ({
-    page,
-    target: { nodes, client, etcd },
-  }) => {
-    await goTo(page, 'watch');
-    const pane = await openWatch(page, '/n/');
-    for (let i = 0; i < 5; i++) await client.put(`/n/${i}`, 'x');
-    await expect(pane.getByTestId('watch-event')).toHaveCount(5);
-    let place = -1;
-    if (etcd === undefined) {
-      // Kill the member that serves the watch. The others keep running.
-      const served = await pane.getByTestId('watch-status').getAttribute('title');
-      place = Number(/n(\d+)$/.exec(served ?? '')?.[1]) - 1;
-      await goTo(page, 'overview');
-      await withNode(page, `n${place + 1}`, 'kill');
-      // The click returns before the member is dead.
-      await healthy(page, 'degraded');
+  test(
+    'resumes after an interruption without missing or repeating events',
+    inFull,
+    async ({ page, target: { nodes, client, etcd } }) => {
       await goTo(page, 'watch');
-    } else {
-      await etcd.kill();
-      await expect(page.getByTestId('outage')).toBeVisible();
-      await expect(pane.getByTestId('watch-status')).toContainText('Reconnecting');
-      await screenshots(page, 'watch-reconnecting');
-      await etcd.start();
-    }
-    const other = new TestClient(`http://${nodes.find((_, i) => i !== place)}`);
-    // The member may have been the leader. A put to a dead leader fails with an unknown outcome.
-    await until('somebody leads', () => other.get('/n/0').catch(() => undefined));
-    for (let i = 5; i < 9; i++) await other.put(`/n/${i}`, 'x', 30_000);
-    await expect(pane.getByTestId('watch-count')).toHaveText('9 events');
-    expect(await names(pane)).toEqual(Array.from({ length: 9 }, (_, i) => `/n/${i}`));
-  });
+      const pane = await openWatch(page, '/n/');
+      for (let i = 0; i < 5; i++) await client.put(`/n/${i}`, 'x');
+      await expect(pane.getByTestId('watch-event')).toHaveCount(5);
+      let place = -1;
+      if (etcd === undefined) {
+        // Kill the member that serves the watch. The others keep running.
+        const served = await pane.getByTestId('watch-status').getAttribute('title');
+        place = Number(/n(\d+)$/.exec(served ?? '')?.[1]) - 1;
+        await goTo(page, 'overview');
+        await withNode(page, `n${place + 1}`, 'kill');
+        // The click returns before the member is dead.
+        await healthy(page, 'degraded');
+        await goTo(page, 'watch');
+      } else {
+        await etcd.kill();
+        await expect(page.getByTestId('outage')).toBeVisible();
+        await expect(pane.getByTestId('watch-status')).toContainText('Reconnecting');
+        await screenshots(page, 'watch-reconnecting');
+        await etcd.start();
+      }
+      const other = new TestClient(`http://${nodes.find((_, i) => i !== place)}`);
+      // The member may have been the leader. A put to a dead leader fails with an unknown outcome.
+      await until('somebody leads', () => other.get('/n/0').catch(() => undefined));
+      for (let i = 5; i < 9; i++) await other.put(`/n/${i}`, 'x', 30_000);
+      await expect(pane.getByTestId('watch-count')).toHaveText('9 events');
+      expect(await names(pane)).toEqual(Array.from({ length: 9 }, (_, i) => `/n/${i}`));
+    },
+  );
 });

@@ -19,70 +19,68 @@ import {
 } from './fixtures.ts';
 import { type Check, VIEW_STATES } from './view-states.ts';
 
-test(
-  'every view keeps its state per cluster, and its route through a reload',
-  ownApp,
-  async ({ page, etcd3, target: { client, nodes } }) => {
-    test.slow();
-    const etcd = new EtcdConnection([`http://${nodes[0]}`]);
-    await fillStore(etcd).finally(() => etcd.dispose());
-    await goTo(page, 'watch');
-    await page.getByTestId('watch-all').click();
-    await expect(page.getByTestId('watch-status')).toHaveText('Live');
-    await goTo(page, 'clients');
-    await page.getByTestId('clients-record').click();
-    await expect(page.getByTestId('clients-say')).toContainText('Requests are being recorded');
-    const add = (i: number) => [
-      client.put(`/app/item-${i}`, 'x'),
-      // Storage needs enough prefixes to scroll.
-      client.put(`/team-${i}/owner`, 'x'),
-      client.grant(3_600),
-      etcd3.role(`role-${i}`).create(),
-    ];
-    await Promise.all(Array.from({ length: 40 }, (_, i) => add(i)).flat());
-    // On Linux, the text of a request changes once the client's process is known.
-    if (process.platform === 'linux') {
-      await expect(page.getByTestId('client-row').filter({ hasText: 'playwright' })).toBeVisible();
-    }
-    await page.setViewportSize({ width: 1280, height: 600 });
-    // A view without steps is still visited, which checks its route.
-    const views = new Set([...Object.keys(VIEW_STATES), ...(await sidebarViews(page))]);
+test('every view keeps its state per cluster, and its route through a reload', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page, etcd3, target: { client, nodes } }) => {
+  test.slow();
+  const etcd = new EtcdConnection([`http://${nodes[0]}`]);
+  await fillStore(etcd).finally(() => etcd.dispose());
+  await goTo(page, 'watch');
+  await page.getByTestId('watch-all').click();
+  await expect(page.getByTestId('watch-status')).toHaveText('Live');
+  await goTo(page, 'clients');
+  await page.getByTestId('clients-record').click();
+  await expect(page.getByTestId('clients-say')).toContainText('Requests are being recorded');
+  const add = (i: number) => [
+    client.put(`/app/item-${i}`, 'x'),
+    // Storage needs enough prefixes to scroll.
+    client.put(`/team-${i}/owner`, 'x'),
+    client.grant(3_600),
+    etcd3.role(`role-${i}`).create(),
+  ];
+  await Promise.all(Array.from({ length: 40 }, (_, i) => add(i)).flat());
+  // On Linux, the text of a request changes once the client's process is known.
+  if (process.platform === 'linux') {
+    await expect(page.getByTestId('client-row').filter({ hasText: 'playwright' })).toBeVisible();
+  }
+  await page.setViewportSize({ width: 1280, height: 600 });
+  // A view without steps is still visited, which checks its route.
+  const views = new Set([...Object.keys(VIEW_STATES), ...(await sidebarViews(page))]);
 
-    const visits: { view: string; routed: Check[]; kept: Check[]; url: string }[] = [];
-    for (const view of views) {
-      const state = VIEW_STATES[view] ?? {};
-      await goTo(page, view);
-      const routed: Check[] = [];
-      const kept: Check[] = [];
-      for (const step of state.routed ?? []) routed.push(await step(page));
-      for (const step of state.kept ?? []) kept.push(await step(page));
-      visits.push({ view, routed, kept, url: page.url() });
-    }
+  const visits: { view: string; routed: Check[]; kept: Check[]; url: string }[] = [];
+  for (const view of views) {
+    const state = VIEW_STATES[view] ?? {};
+    await goTo(page, view);
+    const routed: Check[] = [];
+    const kept: Check[] = [];
+    for (const step of state.routed ?? []) routed.push(await step(page));
+    for (const step of state.kept ?? []) kept.push(await step(page));
+    visits.push({ view, routed, kept, url: page.url() });
+  }
 
-    await page.getByTestId('add-cluster').click();
-    await page.getByTestId('local-nodes').getByRole('radio', { name: '1' }).click();
-    await page.getByTestId('local-start').click();
-    await healthy(page);
-    for (const { view } of visits.filter((one) => one.view !== 'kubernetes')) {
-      await goTo(page, view);
-      await expect(page).toHaveURL(new RegExp(`/dev-2/${view}$`));
-      expect(await page.locator('main').ariaSnapshot()).not.toContain('/unfinished');
-    }
+  await page.getByTestId('add-cluster').click();
+  await page.getByTestId('local-nodes').getByRole('radio', { name: '1' }).click();
+  await page.getByTestId('local-start').click();
+  await healthy(page);
+  for (const { view } of visits.filter((one) => one.view !== 'kubernetes')) {
+    await goTo(page, view);
+    await expect(page).toHaveURL(new RegExp(`/dev-2/${view}$`));
+    expect(await page.locator('main').ariaSnapshot()).not.toContain('/unfinished');
+  }
 
-    await page.getByTestId('sidebar-dev').click();
-    for (const { view, routed, kept } of visits) {
-      await goTo(page, view);
-      for (const check of [...routed, ...kept]) await check();
-    }
+  await page.getByTestId('sidebar-dev').click();
+  for (const { view, routed, kept } of visits) {
+    await goTo(page, view);
+    for (const check of [...routed, ...kept]) await check();
+  }
 
-    await page.reload();
-    for (const { routed, url } of visits.toReversed()) {
-      await expect(page).toHaveURL(url);
-      for (const check of routed) await check();
-      await page.goBack();
-    }
-  },
-);
+  await page.reload();
+  for (const { routed, url } of visits.toReversed()) {
+    await expect(page).toHaveURL(url);
+    for (const check of routed) await check();
+    await page.goBack();
+  }
+});
 
 test(
   'Leases shows current data on return, and Back steps through its places',
@@ -127,48 +125,49 @@ test(
   },
 );
 
-test('Keys keeps its place across views, Back, Forward and a reload', async ({
-  page,
-  target: { client },
-}) => {
-  await putMany(client, 300, (i) => [`/app/${String(i).padStart(3, '0')}`, `value ${i}`]);
-  await client.put('/other', 'x');
-  const search = page.getByTestId('keys-search');
-  const list = page.getByTestId('keys-list');
-  const name = page.getByTestId('key-name');
-  const row = (text: string) => page.getByTestId('key-row').filter({ hasText: text });
-  await goTo(page, 'keys');
-  await search.fill('/app/');
-  await expect(page.getByTestId('keys-say')).toContainText('300');
-  await expect(page).toHaveURL(/search=%2Fapp%2F$/);
-  await expect(search).toBeFocused();
-  await list.evaluate((element) => element.scrollTo(0, 26 * 200));
-  await row('/app/205').click();
-  await expect(name).toHaveText('/app/205');
-  await row('/app/210').click();
-  await expect(name).toHaveText('/app/210');
-  await row('/app/212').click({ modifiers: ['Control'] });
+test(
+  'Keys keeps its place across views, Back, Forward and a reload',
+  inFull,
+  async ({ page, target: { client } }) => {
+    await putMany(client, 300, (i) => [`/app/${String(i).padStart(3, '0')}`, `value ${i}`]);
+    await client.put('/other', 'x');
+    const search = page.getByTestId('keys-search');
+    const list = page.getByTestId('keys-list');
+    const name = page.getByTestId('key-name');
+    const row = (text: string) => page.getByTestId('key-row').filter({ hasText: text });
+    await goTo(page, 'keys');
+    await search.fill('/app/');
+    await expect(page.getByTestId('keys-say')).toContainText('300');
+    await expect(page).toHaveURL(/search=%2Fapp%2F$/);
+    await expect(search).toBeFocused();
+    await list.evaluate((element) => element.scrollTo(0, 26 * 200));
+    await row('/app/205').click();
+    await expect(name).toHaveText('/app/205');
+    await row('/app/210').click();
+    await expect(name).toHaveText('/app/210');
+    await row('/app/212').click({ modifiers: ['Control'] });
 
-  await goTo(page, 'leases');
-  await client.put('/app/210', 'changed meanwhile');
-  await goTo(page, 'keys');
-  await expect(search).toHaveValue('/app/');
-  await expect(page.getByTestId('key-pane')).toContainText('changed meanwhile');
-  await expect(row('/app/205')).toBeInViewport();
-  await expect(list.locator('[aria-selected=true]')).toContainText('/app/212');
+    await goTo(page, 'leases');
+    await client.put('/app/210', 'changed meanwhile');
+    await goTo(page, 'keys');
+    await expect(search).toHaveValue('/app/');
+    await expect(page.getByTestId('key-pane')).toContainText('changed meanwhile');
+    await expect(row('/app/205')).toBeInViewport();
+    await expect(list.locator('[aria-selected=true]')).toContainText('/app/212');
 
-  await page.goBack();
-  await expect(page.locator('.view h1')).toHaveText('Leases');
-  await page.goBack();
-  await expect(name).toHaveText('/app/210');
-  await page.goBack();
-  await expect(name).toHaveText('/app/205');
-  await page.goForward();
-  await expect(name).toHaveText('/app/210');
-  await page.reload();
-  await expect(search).toHaveValue('/app/');
-  await expect(name).toHaveText('/app/210');
-});
+    await page.goBack();
+    await expect(page.locator('.view h1')).toHaveText('Leases');
+    await page.goBack();
+    await expect(name).toHaveText('/app/210');
+    await page.goBack();
+    await expect(name).toHaveText('/app/205');
+    await page.goForward();
+    await expect(name).toHaveText('/app/210');
+    await page.reload();
+    await expect(search).toHaveValue('/app/');
+    await expect(name).toHaveText('/app/210');
+  },
+);
 
 test('the open key shows a change and a deletion, and a draft is not overwritten', async ({
   page,
@@ -196,35 +195,35 @@ test('the open key shows a change and a deletion, and a draft is not overwritten
   await expect(editor).toHaveText('my draft');
 });
 
-test('a window without browser storage resumes the watches in any view, and has the stars', async ({
-  page,
-  dataDir,
-  target: { client },
-}) => {
-  await client.put('/demo/a', '1');
-  await page.evaluate(() => {
-    const earlier = JSON.stringify({ starred: ['/demo/a'], recent: [] });
-    localStorage.setItem('raftdeck.keys-bookmarks.dev', earlier);
-  });
-  await goTo(page, 'keys');
-  await page.evaluate("location.hash = '#/c/dev/watch?key=/demo/&prefix=1'");
-  await expect(page.getByTestId('watch-status')).toHaveText('Live');
-  await goTo(page, 'overview');
-  await expect
-    .poll(() => page.evaluate("localStorage.getItem('raftdeck.keys-bookmarks.dev')"))
-    .toBeNull();
+test(
+  'a window without browser storage resumes the watches in any view, and has the stars',
+  inFull,
+  async ({ page, dataDir, target: { client } }) => {
+    await client.put('/demo/a', '1');
+    await page.evaluate(() => {
+      const earlier = JSON.stringify({ starred: ['/demo/a'], recent: [] });
+      localStorage.setItem('raftdeck.keys-bookmarks.dev', earlier);
+    });
+    await goTo(page, 'keys');
+    await page.evaluate("location.hash = '#/c/dev/watch?key=/demo/&prefix=1'");
+    await expect(page.getByTestId('watch-status')).toHaveText('Live');
+    await goTo(page, 'overview');
+    await expect
+      .poll(() => page.evaluate("localStorage.getItem('raftdeck.keys-bookmarks.dev')"))
+      .toBeNull();
 
-  const saved = () => readFile(join(dataDir, 'workspace.json'), 'utf8');
-  await expect.poll(saved).toContain('watch-list');
+    const saved = () => readFile(join(dataDir, 'workspace.json'), 'utf8');
+    await expect.poll(saved).toContain('watch-list');
 
-  await page.addInitScript('localStorage.clear(); sessionStorage.clear()');
-  await page.reload();
-  await expect(page.getByTestId('nav-watch')).toContainText('1');
-  await goTo(page, 'keys');
-  await page.getByTestId('keys-more').click();
-  await page.getByTestId('menu-bookmarks').click();
-  await expect(page.getByTestId('keys-bookmarks-list')).toContainText('/demo/a');
-});
+    await page.addInitScript('localStorage.clear(); sessionStorage.clear()');
+    await page.reload();
+    await expect(page.getByTestId('nav-watch')).toContainText('1');
+    await goTo(page, 'keys');
+    await page.getByTestId('keys-more').click();
+    await page.getByTestId('menu-bookmarks').click();
+    await expect(page.getByTestId('keys-bookmarks-list')).toContainText('/demo/a');
+  },
+);
 
 test(
   'the sidebar keeps its buttons and the views visible with 50 clusters',

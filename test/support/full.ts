@@ -10,6 +10,8 @@
  * The hooks of a `describe` run only if one of its tests does. `npx vitest run FILE` and `npx playwright test FILE` run
  * all tiers.
  *
+ * To move an entire file of Vitest, start it with the module tag `full`.
+ *
  * Give `it.concurrent` a copy, `{ ...inFull }`. Vitest writes to its options, which would make later tests concurrent too.
  */
 export const inFull = Object.freeze({ tags: ['full'], tag: '@full' });

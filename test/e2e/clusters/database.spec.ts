@@ -17,7 +17,7 @@ test.describe('nodes on a database', () => {
     await postgres?.dispose();
   });
 
-  test('are shown with the Database view instead of the Raft view', async ({ page }) => {
+  test('are shown with the Database view instead of the Raft view', inFull, async ({ page }) => {
     await addRemote(page, nodes.endpoints.join(','), 'shared');
     await expect(page.getByTestId('overview-sentence')).toHaveText(
       /^Healthy\.\s+The database is online/,

@@ -38,66 +38,71 @@ async function followers(page: Page): Promise<[string, string]> {
   return [await nameOf(rows.first()), await nameOf(rows.last())];
 }
 
-test('the members route shows the overview, which counts and lists its checks', async ({
-  page,
-}) => {
-  await goTo(page, 'keys');
-  await page.evaluate("location.hash = '#/c/dev/members'");
-  await expect(page.getByTestId('nav-overview')).toHaveAttribute('aria-current', 'page');
-  await expect(page.getByTestId('member-add')).toBeEnabled();
-  await expect(page.getByTestId('overview-sentence')).toContainText(
-    /^\s*Healthy\.\s+3 of 3 members examined\./,
-  );
-  await expect(page.getByTestId('findings')).toHaveCount(0);
-  await expect(page.getByTestId('checks-toggle')).toHaveText(/Checks\s+\d+ passed, .*\d+ skipped/);
-  await expect(links(page, 'live')).toHaveCount(2);
-  await page.getByTestId('checks-toggle').click();
-  await expect(page.getByTestId('check-no-quorum')).toContainText('Passed');
-  await expect(page.getByTestId('check-certificate-expiry')).toContainText(
-    /Skipped.*does not use TLS/s,
-  );
-  expect(await stumbles(page)).toEqual([]);
-  await screenshots(page, 'overview-checks');
-});
+test(
+  'the members route shows the overview, which counts and lists its checks',
+  inFull,
+  async ({ page }) => {
+    await goTo(page, 'keys');
+    await page.evaluate("location.hash = '#/c/dev/members'");
+    await expect(page.getByTestId('nav-overview')).toHaveAttribute('aria-current', 'page');
+    await expect(page.getByTestId('member-add')).toBeEnabled();
+    await expect(page.getByTestId('overview-sentence')).toContainText(
+      /^\s*Healthy\.\s+3 of 3 members examined\./,
+    );
+    await expect(page.getByTestId('findings')).toHaveCount(0);
+    await expect(page.getByTestId('checks-toggle')).toHaveText(
+      /Checks\s+\d+ passed, .*\d+ skipped/,
+    );
+    await expect(links(page, 'live')).toHaveCount(2);
+    await page.getByTestId('checks-toggle').click();
+    await expect(page.getByTestId('check-no-quorum')).toContainText('Passed');
+    await expect(page.getByTestId('check-certificate-expiry')).toContainText(
+      /Skipped.*does not use TLS/s,
+    );
+    expect(await stumbles(page)).toEqual([]);
+    await screenshots(page, 'overview-checks');
+  },
+);
 
-test('reports an isolated node and its cut links, copies a report, and warns before stopping another node', async ({
-  page,
-  dataDir,
-}) => {
-  await goTo(page, 'overview');
-  const [node, other] = await followers(page);
-  const peers = ['n1', 'n2', 'n3'].filter((name) => name !== node);
-  await inject(dataDir, [
-    { node, links: peers.map((peer) => ({ peer, cutOutgoing: true, cutIncoming: true })) },
-  ]);
-  await expect(finding(page, 'member-isolated').getByTestId('finding-members')).toHaveText(node, {
-    timeout: 30_000,
-  });
-  await expect(page.getByTestId('overview-sentence')).toContainText(/problems? needs? attention/);
-  await expect(page.getByTestId('view-overview').getByText('Member is isolated')).toHaveCount(1);
-  await expect(page.getByTestId('view-overview')).not.toContainText(
-    /Healthy|Start the stopped members/,
-  );
-  await expect(page.getByTestId(`node-${node}`)).toContainText('No progress');
-  await expect(links(page, 'cut')).toHaveCount(2);
-  await expect(links(page, 'live')).toHaveCount(1);
-  expect(await stumbles(page)).toEqual([]);
-  await screenshots(page, 'overview-isolated');
+test(
+  'reports an isolated node and its cut links, copies a report, and warns before stopping another node',
+  inFull,
+  async ({ page, dataDir }) => {
+    await goTo(page, 'overview');
+    const [node, other] = await followers(page);
+    const peers = ['n1', 'n2', 'n3'].filter((name) => name !== node);
+    await inject(dataDir, [
+      { node, links: peers.map((peer) => ({ peer, cutOutgoing: true, cutIncoming: true })) },
+    ]);
+    await expect(finding(page, 'member-isolated').getByTestId('finding-members')).toHaveText(node, {
+      timeout: 30_000,
+    });
+    await expect(page.getByTestId('overview-sentence')).toContainText(/problems? needs? attention/);
+    await expect(page.getByTestId('view-overview').getByText('Member is isolated')).toHaveCount(1);
+    await expect(page.getByTestId('view-overview')).not.toContainText(
+      /Healthy|Start the stopped members/,
+    );
+    await expect(page.getByTestId(`node-${node}`)).toContainText('No progress');
+    await expect(links(page, 'cut')).toHaveCount(2);
+    await expect(links(page, 'live')).toHaveCount(1);
+    expect(await stumbles(page)).toEqual([]);
+    await screenshots(page, 'overview-isolated');
 
-  await page.getByTestId('overview-more').click();
-  await page.getByTestId('menu-report').click();
-  await expect(page.getByTestId('toast')).toContainText('Copied');
-  expect(await copied(page)).toMatch(
-    new RegExp(`^### .*\`member-isolated\`\\)\n\n- Evidence: ${node}: `, 'm'),
-  );
+    await page.getByTestId('overview-more').click();
+    await page.getByTestId('menu-report').click();
+    await expect(page.getByTestId('toast')).toContainText('Copied');
+    expect(await copied(page)).toMatch(
+      new RegExp(`^### .*\`member-isolated\`\\)\n\n- Evidence: ${node}: `, 'm'),
+    );
 
-  await withNode(page, other, 'stop');
-  await expect(page.getByTestId('confirm')).toContainText(`${node} makes no progress`);
-  await page.keyboard.press('Escape');
-  await page.getByTestId('title-heal').click();
-  await healthy(page);
-  await expect(page.getByTestId('finding')).toHaveCount(0);
-});
+    await withNode(page, other, 'stop');
+    await expect(page.getByTestId('confirm')).toContainText(`${node} makes no progress`);
+    await page.keyboard.press('Escape');
+    await page.getByTestId('title-heal').click();
+    await healthy(page);
+    await expect(page.getByTestId('finding')).toHaveCount(0);
+  },
+);
 
 test('reports and plots a slow disk without showing quorum recovery steps', {
   tag: [inFull.tag, ownApp.tag],

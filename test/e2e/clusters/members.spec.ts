@@ -43,67 +43,61 @@ async function promote(page: Page, name: string): Promise<void> {
   await expect(row(page, name)).toHaveAttribute('data-learner', 'false');
 }
 
-test(
-  'a local cluster adds a learner, promotes it, makes it leader and removes a member',
-  ownApp,
-  async ({
-    page,
-    dataDir,
-    target: {
-      nodes: [endpoint = ''],
-    },
-  }) => {
-    test.skip(!has('etcdctl'), 'etcdctl was not found');
-    await goTo(page, 'overview');
-    await expect(page.getByTestId('members-sentence')).toContainText(
-      'A quorum needs 2 of 3 voters',
-    );
-    await page.getByTestId('member-add').click();
-    await expectAccessible(page, 'member-dialog');
-    await expect(page.getByTestId('member-submit')).toBeEnabled();
-    // The user need not wait. Click both buttons in one task, or the operation might finish in between.
-    await page.getByTestId('member-dialog').evaluate((dialog) => {
-      for (const id of ['member-submit', 'member-cancel']) {
-        dialog.querySelector<HTMLElement>(`[data-testid="${id}"]`)?.click();
-      }
-    });
-    await expect(page.getByTestId('member-dialog')).toBeHidden();
-    await expect(page.getByTestId('toast')).toContainText('The learner was added', {
-      timeout: 60_000,
-    });
-    await expect(row(page, 'n4')).toHaveAttribute('data-role', 'learner');
-    await expect
-      .poll(() => members(endpoint))
-      .toEqual({ n1: false, n2: false, n3: false, n4: true });
-    await screenshots(page, 'members-learner');
-    await promote(page, 'n4');
-    await expect.poll(() => members(endpoint)).toMatchObject({ n4: false });
-
-    await act(page, 'n4', /Make leader/);
-    await submit(page);
-    await expect(row(page, 'n4')).toHaveAttribute('data-role', 'leader');
-
-    const cluster = join(dataDir, 'clusters', 'dev');
-    expect(existsSync(join(cluster, 'nodes', 'n3'))).toBe(true);
-    await act(page, 'n3', /Remove/);
-    await expect(page.getByTestId('quorum-effect')).toContainText('4 → 3');
-    await screenshots(page, 'members-remove');
-    await page.getByTestId('member-delete-data').click();
-    await submit(page);
-    await expect(row(page, 'n3')).toHaveCount(0);
-    await expect.poll(() => members(endpoint)).toEqual({ n1: false, n2: false, n4: false });
-    expect(existsSync(join(cluster, 'nodes', 'n3'))).toBe(false);
-    const written = JSON.parse(readFileSync(join(cluster, 'cluster.json'), 'utf8'));
-    expect(written.nodes.map((node: { name: string }) => node.name)).toEqual(['n1', 'n2', 'n4']);
-
-    await page.keyboard.press('Control+k');
-    await page.getByRole('combobox').fill('>中文');
-    await page.keyboard.press('Enter');
-    await expect(page.getByTestId('members-sentence')).toContainText('3 个投票成员');
-    await page.getByTestId('member-add').click();
-    await screenshots(page, 'members-zh');
+test('a local cluster adds a learner, promotes it, makes it leader and removes a member', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({
+  page,
+  dataDir,
+  target: {
+    nodes: [endpoint = ''],
   },
-);
+}) => {
+  test.skip(!has('etcdctl'), 'etcdctl was not found');
+  await goTo(page, 'overview');
+  await expect(page.getByTestId('members-sentence')).toContainText('A quorum needs 2 of 3 voters');
+  await page.getByTestId('member-add').click();
+  await expectAccessible(page, 'member-dialog');
+  await expect(page.getByTestId('member-submit')).toBeEnabled();
+  // The user need not wait. Click both buttons in one task, or the operation might finish in between.
+  await page.getByTestId('member-dialog').evaluate((dialog) => {
+    for (const id of ['member-submit', 'member-cancel']) {
+      dialog.querySelector<HTMLElement>(`[data-testid="${id}"]`)?.click();
+    }
+  });
+  await expect(page.getByTestId('member-dialog')).toBeHidden();
+  await expect(page.getByTestId('toast')).toContainText('The learner was added', {
+    timeout: 60_000,
+  });
+  await expect(row(page, 'n4')).toHaveAttribute('data-role', 'learner');
+  await expect.poll(() => members(endpoint)).toEqual({ n1: false, n2: false, n3: false, n4: true });
+  await screenshots(page, 'members-learner');
+  await promote(page, 'n4');
+  await expect.poll(() => members(endpoint)).toMatchObject({ n4: false });
+
+  await act(page, 'n4', /Make leader/);
+  await submit(page);
+  await expect(row(page, 'n4')).toHaveAttribute('data-role', 'leader');
+
+  const cluster = join(dataDir, 'clusters', 'dev');
+  expect(existsSync(join(cluster, 'nodes', 'n3'))).toBe(true);
+  await act(page, 'n3', /Remove/);
+  await expect(page.getByTestId('quorum-effect')).toContainText('4 → 3');
+  await screenshots(page, 'members-remove');
+  await page.getByTestId('member-delete-data').click();
+  await submit(page);
+  await expect(row(page, 'n3')).toHaveCount(0);
+  await expect.poll(() => members(endpoint)).toEqual({ n1: false, n2: false, n4: false });
+  expect(existsSync(join(cluster, 'nodes', 'n3'))).toBe(false);
+  const written = JSON.parse(readFileSync(join(cluster, 'cluster.json'), 'utf8'));
+  expect(written.nodes.map((node: { name: string }) => node.name)).toEqual(['n1', 'n2', 'n4']);
+
+  await page.keyboard.press('Control+k');
+  await page.getByRole('combobox').fill('>中文');
+  await page.keyboard.press('Enter');
+  await expect(page.getByTestId('members-sentence')).toContainText('3 个投票成员');
+  await page.getByTestId('member-add').click();
+  await screenshots(page, 'members-zh');
+});
 
 test(
   "a member's menu shows its ID and process, and returns the focus",

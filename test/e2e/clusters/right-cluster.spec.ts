@@ -89,135 +89,131 @@ async function restoreAll(page: Page, name: string): Promise<void> {
   await page.getByTestId('apply-close').click();
 }
 
-test(
-  'every entry of the menu of a cluster that is not open changes only that cluster',
-  ownApp,
-  async ({ page, dataDir, target }) => {
-    const id = (name: string) => page.getByTestId(name);
-    page.setDefaultTimeout(30_000);
-    const shop = await addLocal(dataDir, 'shop');
-    await shop.put(TIMEOUTS, 'shop');
-    await target.client.put(LOG_LEVEL, 'dev');
-    const list = () => withApp(dataDir, (app) => app.call('clusters.list', {}));
-    const summaryOf = async (clusterId: string) =>
-      (await list()).find((one) => one.id === clusterId);
-    const expectShop = (state: Record<string, unknown>) =>
-      expect.poll(() => summaryOf('shop')).toMatchObject(state);
-    const stateOfDev = async () => ({
-      summary: await summaryOf('dev'),
-      keys: await keysOf(target.client),
+test('every entry of the menu of a cluster that is not open changes only that cluster', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page, dataDir, target }) => {
+  const id = (name: string) => page.getByTestId(name);
+  page.setDefaultTimeout(30_000);
+  const shop = await addLocal(dataDir, 'shop');
+  await shop.put(TIMEOUTS, 'shop');
+  await target.client.put(LOG_LEVEL, 'dev');
+  const list = () => withApp(dataDir, (app) => app.call('clusters.list', {}));
+  const summaryOf = async (clusterId: string) => (await list()).find((one) => one.id === clusterId);
+  const expectShop = (state: Record<string, unknown>) =>
+    expect.poll(() => summaryOf('shop')).toMatchObject(state);
+  const stateOfDev = async () => ({
+    summary: await summaryOf('dev'),
+    keys: await keysOf(target.client),
+  });
+  const before = await stateOfDev();
+  /** Confirms the open dialog, which must name the cluster. */
+  const confirm = async (button: string) => {
+    await expect(page.getByRole('dialog')).toContainText('shop');
+    await id(button).click();
+    await expect(id(button)).toBeHidden({ timeout: 60_000 });
+  };
+
+  /** What follows the click on each entry, in an order in which the menu offers them all. */
+  const entries: Record<string, () => Promise<unknown>> = {
+    'copy-endpoints': async () =>
+      expect(await copied(page)).toBe((await summaryOf('shop'))?.endpoints.join(',')),
+    connect: async () => {
+      await expect(id('connection-code')).toContainText(
+        (await summaryOf('shop'))?.endpoints[0] ?? '?',
+      );
+      await page.keyboard.press('Escape');
+    },
+    export: async () => {
+      await expect(id('export-start')).toHaveText('Export 1 key');
+      const { path } = await savedBy(page, () => id('export-start').click());
+      expect(readFileSync(path, 'utf8')).toContain(TIMEOUTS);
+      await page.keyboard.press('Escape');
+    },
+    backup: async () => {
+      await id('backup-folder').fill(test.info().outputPath('backups'));
+      await id('backup-dialog-now').click();
+      await expect(id('backup-state')).toContainText(/shop[^/]*\.db/, { timeout: 30_000 });
+    },
+    'lease-expiry': () => expectShop({ isLeaseExpiryPaused: true }),
+    'read-only': () => expectShop({ readOnly: true }),
+    'allow-writing': async () => {
+      await confirm('allow-writing-do');
+      await expectShop({ readOnly: false });
+    },
+    guard: () => expectShop({ guarded: true }),
+    unguard: async () => {
+      await id('guard-name').fill('shop');
+      await confirm('guard-do');
+      await expectShop({ guarded: false });
+    },
+    look: async () => {
+      await id('look-group').fill('Retail');
+      await confirm('look-save');
+      await expectShop({ group: 'Retail' });
+    },
+    clone: async () => {
+      await confirm('clone-do');
+      await expect.poll(() => summaryOf('shop-copy')).toMatchObject({ nodeCount: 1 });
+    },
+    'cluster-settings': async () => {
+      await id('cluster-settings-quota').fill('1');
+      await confirm('cluster-settings-do');
+      await expectShop({ health: 'healthy', setup: { quotaBytes: 2 ** 30 } });
+    },
+    reset: async () => {
+      await confirm('reset-do');
+      await expect(async () => expect(await keysOf(shop)).toEqual({})).toPass();
+    },
+    'sample-start': () => expect.poll(async () => (await shop.local('/')).size).toBeGreaterThan(1),
+    'sample-stop': () => expect.poll(() => keysOf(shop)).toEqual({}),
+    stop: async () => {
+      await confirm('stop-dialog-do');
+      await expectShop({ health: 'stopped' });
+    },
+    start: () => expectShop({ health: 'healthy' }),
+    secure: async () => {
+      await confirm('secure-do');
+      await expect(id('connection')).toContainText('shop');
+      await page.keyboard.press('Escape');
+      await expectShop({ certificates: expect.anything() });
+    },
+    'client-host': async () => {
+      await id('client-host-text').fill('10.0.2.2=127.0.0.1');
+      await confirm('client-host-do');
+      await expect(id('connection')).toContainText('shop');
+      await page.keyboard.press('Escape');
+      await expectShop({ clientHost: expect.anything() });
+    },
+    remove: async () => {
+      await confirm('remove-do');
+      await expect.poll(() => summaryOf('shop')).toBeUndefined();
+    },
+  };
+
+  const offered = new Set<string>();
+  for (const [entry, finish] of Object.entries(entries)) {
+    await test.step(entry, async () => {
+      await id('sidebar-dev').click();
+      await id('sidebar-shop').click({ button: 'right' });
+      await expect(id(`menu-${entry}`)).toBeVisible();
+      const items = page.getByRole('menuitem');
+      for (const item of await items.evaluateAll((all) =>
+        all.map(({ dataset }) => dataset.testid),
+      )) {
+        offered.add(`${item}`.slice('menu-'.length));
+      }
+      await id(`menu-${entry}`).click();
+      await finish();
+      expect(await stateOfDev()).toEqual(before);
     });
-    const before = await stateOfDev();
-    /** Confirms the open dialog, which must name the cluster. */
-    const confirm = async (button: string) => {
-      await expect(page.getByRole('dialog')).toContainText('shop');
-      await id(button).click();
-      await expect(id(button)).toBeHidden({ timeout: 60_000 });
-    };
-
-    /** What follows the click on each entry, in an order in which the menu offers them all. */
-    const entries: Record<string, () => Promise<unknown>> = {
-      'copy-endpoints': async () =>
-        expect(await copied(page)).toBe((await summaryOf('shop'))?.endpoints.join(',')),
-      connect: async () => {
-        await expect(id('connection-code')).toContainText(
-          (await summaryOf('shop'))?.endpoints[0] ?? '?',
-        );
-        await page.keyboard.press('Escape');
-      },
-      export: async () => {
-        await expect(id('export-start')).toHaveText('Export 1 key');
-        const { path } = await savedBy(page, () => id('export-start').click());
-        expect(readFileSync(path, 'utf8')).toContain(TIMEOUTS);
-        await page.keyboard.press('Escape');
-      },
-      backup: async () => {
-        await id('backup-folder').fill(test.info().outputPath('backups'));
-        await id('backup-dialog-now').click();
-        await expect(id('backup-state')).toContainText(/shop[^/]*\.db/, { timeout: 30_000 });
-      },
-      'lease-expiry': () => expectShop({ isLeaseExpiryPaused: true }),
-      'read-only': () => expectShop({ readOnly: true }),
-      'allow-writing': async () => {
-        await confirm('allow-writing-do');
-        await expectShop({ readOnly: false });
-      },
-      guard: () => expectShop({ guarded: true }),
-      unguard: async () => {
-        await id('guard-name').fill('shop');
-        await confirm('guard-do');
-        await expectShop({ guarded: false });
-      },
-      look: async () => {
-        await id('look-group').fill('Retail');
-        await confirm('look-save');
-        await expectShop({ group: 'Retail' });
-      },
-      clone: async () => {
-        await confirm('clone-do');
-        await expect.poll(() => summaryOf('shop-copy')).toMatchObject({ nodeCount: 1 });
-      },
-      'cluster-settings': async () => {
-        await id('cluster-settings-quota').fill('1');
-        await confirm('cluster-settings-do');
-        await expectShop({ health: 'healthy', setup: { quotaBytes: 2 ** 30 } });
-      },
-      reset: async () => {
-        await confirm('reset-do');
-        await expect(async () => expect(await keysOf(shop)).toEqual({})).toPass();
-      },
-      'sample-start': () =>
-        expect.poll(async () => (await shop.local('/')).size).toBeGreaterThan(1),
-      'sample-stop': () => expect.poll(() => keysOf(shop)).toEqual({}),
-      stop: async () => {
-        await confirm('stop-dialog-do');
-        await expectShop({ health: 'stopped' });
-      },
-      start: () => expectShop({ health: 'healthy' }),
-      secure: async () => {
-        await confirm('secure-do');
-        await expect(id('connection')).toContainText('shop');
-        await page.keyboard.press('Escape');
-        await expectShop({ certificates: expect.anything() });
-      },
-      'client-host': async () => {
-        await id('client-host-text').fill('10.0.2.2=127.0.0.1');
-        await confirm('client-host-do');
-        await expect(id('connection')).toContainText('shop');
-        await page.keyboard.press('Escape');
-        await expectShop({ clientHost: expect.anything() });
-      },
-      remove: async () => {
-        await confirm('remove-do');
-        await expect.poll(() => summaryOf('shop')).toBeUndefined();
-      },
-    };
-
-    const offered = new Set<string>();
-    for (const [entry, finish] of Object.entries(entries)) {
-      await test.step(entry, async () => {
-        await id('sidebar-dev').click();
-        await id('sidebar-shop').click({ button: 'right' });
-        await expect(id(`menu-${entry}`)).toBeVisible();
-        const items = page.getByRole('menuitem');
-        for (const item of await items.evaluateAll((all) =>
-          all.map(({ dataset }) => dataset.testid),
-        )) {
-          offered.add(`${item}`.slice('menu-'.length));
-        }
-        await id(`menu-${entry}`).click();
-        await finish();
-        expect(await stateOfDev()).toEqual(before);
-      });
-    }
-    expect([...offered].sort(), 'each entry needs a step').toEqual(Object.keys(entries).sort());
-    shop.close();
-  },
-);
+  }
+  expect([...offered].sort(), 'each entry needs a step').toEqual(Object.keys(entries).sort());
+  shop.close();
+});
 
 test(
   'a backup of a local cluster is restored into that cluster, beside a running dev',
-  ownApp,
+  { tag: [inFull.tag, ownApp.tag] },
   async ({ page, dataDir, target }, info) => {
     const name = 'payments-staging';
     const own = await addLocal(dataDir, name);
@@ -251,7 +247,7 @@ test(
 
 test(
   'a backup of an etcd whose members have changed is restored into it, beside a running dev',
-  ownApp,
+  { tag: [inFull.tag, ownApp.tag] },
   async ({ page, target }, info) => {
     test.skip(!hasEtcd, 'etcd and etcdctl are not on PATH');
     const etcd = await startMember('etcd');

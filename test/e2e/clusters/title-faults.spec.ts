@@ -15,31 +15,32 @@ async function isolate(dataDir: string, durationMs?: number): Promise<void> {
     .finally(() => client.close());
 }
 
-test('shows an injected fault and its finding in every view, and heals it', async ({
-  page,
-  dataDir,
-}) => {
-  await goTo(page, 'keys');
-  await isolate(dataDir);
-  const faults = page.getByTestId('title-faults');
-  const count = faults.getByRole('button', { name: '1 fault active' });
-  await expect(count).toHaveAttribute('title', 'n3 isolated');
-  await healthy(page, 'degraded');
-  await expect(page.getByTestId('cluster-health')).toContainText('n3: ');
-  await expect(page.getByTestId('sidebar-dev')).toHaveAccessibleName(/n3: /);
-  await expect(page.getByTestId('cluster-health').getByRole('link')).toHaveAttribute(
-    'href',
-    /overview/,
-  );
-  await expect(page.getByTestId('nav-overview')).toHaveText(/Overview\s*1/);
-  expect(await stumbles(page, 'header.title')).toEqual([]);
-  await screenshots(page, 'title-faults');
-  await count.click();
-  await expect(page.getByTestId('faults-active').locator('li')).toHaveCount(2);
-  await page.getByTestId('title-heal').click();
-  await expect(faults).toBeHidden();
-  await healthy(page);
-});
+test(
+  'shows an injected fault and its finding in every view, and heals it',
+  inFull,
+  async ({ page, dataDir }) => {
+    await goTo(page, 'keys');
+    await isolate(dataDir);
+    const faults = page.getByTestId('title-faults');
+    const count = faults.getByRole('button', { name: '1 fault active' });
+    await expect(count).toHaveAttribute('title', 'n3 isolated');
+    await healthy(page, 'degraded');
+    await expect(page.getByTestId('cluster-health')).toContainText('n3: ');
+    await expect(page.getByTestId('sidebar-dev')).toHaveAccessibleName(/n3: /);
+    await expect(page.getByTestId('cluster-health').getByRole('link')).toHaveAttribute(
+      'href',
+      /overview/,
+    );
+    await expect(page.getByTestId('nav-overview')).toHaveText(/Overview\s*1/);
+    expect(await stumbles(page, 'header.title')).toEqual([]);
+    await screenshots(page, 'title-faults');
+    await count.click();
+    await expect(page.getByTestId('faults-active').locator('li')).toHaveCount(2);
+    await page.getByTestId('title-heal').click();
+    await expect(faults).toBeHidden();
+    await healthy(page);
+  },
+);
 
 test('drops a fault when it expires or its node exits, and heals without starting stopped nodes', {
   tag: [inFull.tag, ownApp.tag],

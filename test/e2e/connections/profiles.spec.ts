@@ -22,93 +22,97 @@ test.describe('a remote cluster behind TLS and a password', () => {
     await etcd?.dispose();
   });
 
-  test('skips TLS verification only if the pasted settings request it, and then shows a warning', async ({
-    page,
-  }) => {
-    const pod = (skip: string, password: string) =>
-      [
-        `- { name: ETCDCTL_ENDPOINTS, value: 'https://${etcd.address}' }`,
-        `- { name: ETCDCTL_CERT, value: '${etcd.client.cert}' }`,
-        `- { name: ETCDCTL_KEY, value: '${etcd.client.key}' }`,
-        '- { name: ETCDCTL_USER, value: somebody }',
-        `- { name: ETCDCTL_PASSWORD, ${password} }`,
-        `- { name: ETCDCTL_INSECURE_SKIP_TLS_VERIFY, value: "${skip}" }`,
-      ].join('\n');
-    const result = page.getByTestId('try-result');
-    await page.getByTestId('add-cluster').click();
-    await page.getByTestId('remote-address').fill(pod('false', 'valueFrom: { secretKeyRef: {} }'));
-    await page.getByTestId('remote-connect').click();
-    await expect(page.getByTestId('connect-paste-warning')).toContainText('“Password”');
-    await screenshots(page, 'connect-unreadable');
-    await page.getByTestId('connect-password').fill('word');
-    await page.getByTestId('connect-save').click();
-    await expect(result).toHaveAttribute('data-problem', 'untrusted');
-    await expect(page.getByTestId('unverified-tls')).toHaveCount(0);
-
-    await page.getByTestId('connect-paste').fill(pod('true', 'value: word'));
-    await page.getByTestId('connect-name').fill('open');
-    await page.getByTestId('connect-try').click();
-    await expect(result.getByRole('heading')).toHaveText('Connection successful TLS not verified');
-    await screenshots(page, 'connect-unverified');
-    await page.getByTestId('connect-save').click();
-
-    const label = 'open (TLS not verified)';
-    await expect(page).toHaveTitle(`Overview – ${label} – Raftdeck`);
-    await expect(page.getByRole('banner').getByTestId('unverified-tls')).toBeVisible();
-    await expect(page.getByTestId('overview-unverified')).toBeVisible();
-    await expect(page.getByTestId('sidebar-open')).toHaveAccessibleName(/TLS not verified/);
-    await healthy(page);
-    await screenshots(page, 'overview-unverified');
-    await page.getByTestId('open-palette').click();
-    await page.keyboard.type('remove');
-    await page.getByRole('option').filter({ hasText: label }).first().click();
-    await expect(page.getByTestId('remove-cluster').getByRole('heading')).toContainText(label);
-  });
-
   test(
-    'asks for the password of a pasted user, and is duplicated and exported from the sidebar',
-    ownApp,
+    'skips TLS verification only if the pasted settings request it, and then shows a warning',
+    inFull,
     async ({ page }) => {
-      const { cert, key } = etcd.client;
-      const files = `--cacert ${etcd.authority.ca} --cert ${cert} --key ${key}`;
-      const password = page.getByTestId('connect-password');
+      const pod = (skip: string, password: string) =>
+        [
+          `- { name: ETCDCTL_ENDPOINTS, value: 'https://${etcd.address}' }`,
+          `- { name: ETCDCTL_CERT, value: '${etcd.client.cert}' }`,
+          `- { name: ETCDCTL_KEY, value: '${etcd.client.key}' }`,
+          '- { name: ETCDCTL_USER, value: somebody }',
+          `- { name: ETCDCTL_PASSWORD, ${password} }`,
+          `- { name: ETCDCTL_INSECURE_SKIP_TLS_VERIFY, value: "${skip}" }`,
+        ].join('\n');
+      const result = page.getByTestId('try-result');
       await page.getByTestId('add-cluster').click();
-      await page.getByTestId('remote-name').fill('production');
       await page
         .getByTestId('remote-address')
-        .fill(`etcdctl --endpoints=${etcd.url} ${files} --user=root`);
+        .fill(pod('false', 'valueFrom: { secretKeyRef: {} }'));
       await page.getByTestId('remote-connect').click();
-      await expect(page.getByTestId('try-result')).toContainText('Enter the password for root');
-      await expect(password).toBeFocused();
-      await screenshots(page, 'connect-password');
-      await page.getByTestId('connect-changes').selectOption('guarded');
-      await password.fill('secret');
-      await password.press('Enter');
-      await expect(page.getByTestId('guarded')).toBeVisible();
+      await expect(page.getByTestId('connect-paste-warning')).toContainText('“Password”');
+      await screenshots(page, 'connect-unreadable');
+      await page.getByTestId('connect-password').fill('word');
+      await page.getByTestId('connect-save').click();
+      await expect(result).toHaveAttribute('data-problem', 'untrusted');
+      await expect(page.getByTestId('unverified-tls')).toHaveCount(0);
 
-      await page.getByTestId('sidebar-production').click({ button: 'right', delay: 100 });
-      await page.getByRole('menuitem', { name: 'Duplicate…' }).click();
-      await expect(page.getByTestId('connect-user')).toBeFocused();
-      await screenshots(page, 'connect-duplicate');
-      await page.keyboard.type('somebody');
-      await page.keyboard.press('Tab');
-      await page.keyboard.type('word');
-      await page.keyboard.press('Enter');
-      await expect(page.getByTestId('current-user')).toContainText('somebody');
-      await expect(page.getByTestId('guarded')).toHaveAttribute('title', /^You must type/);
+      await page.getByTestId('connect-paste').fill(pod('true', 'value: word'));
+      await page.getByTestId('connect-name').fill('open');
+      await page.getByTestId('connect-try').click();
+      await expect(result.getByRole('heading')).toHaveText(
+        'Connection successful TLS not verified',
+      );
+      await screenshots(page, 'connect-unverified');
+      await page.getByTestId('connect-save').click();
 
-      await page.getByTestId('sidebar-production').press('Shift+F10');
-      await screenshots(page, 'sidebar-menu');
-      await page.getByRole('menuitem', { name: 'Export connection…' }).click();
-      await expectAccessible(page, 'export-cluster');
-      await screenshots(page, 'export-cluster');
-      const { path } = await savedBy(page, () => page.getByTestId('export-cluster-do').click());
-      const { clusters } = JSON.parse(readFileSync(path, 'utf8'));
-      expect(clusters).toMatchObject([{ name: 'production', user: 'root', guarded: true }]);
-      await expect(page.getByTestId('sidebar-production')).toBeFocused();
-      await expect(page.getByTestId('cluster-menu')).toContainText('production-copy');
+      const label = 'open (TLS not verified)';
+      await expect(page).toHaveTitle(`Overview – ${label} – Raftdeck`);
+      await expect(page.getByRole('banner').getByTestId('unverified-tls')).toBeVisible();
+      await expect(page.getByTestId('overview-unverified')).toBeVisible();
+      await expect(page.getByTestId('sidebar-open')).toHaveAccessibleName(/TLS not verified/);
+      await healthy(page);
+      await screenshots(page, 'overview-unverified');
+      await page.getByTestId('open-palette').click();
+      await page.keyboard.type('remove');
+      await page.getByRole('option').filter({ hasText: label }).first().click();
+      await expect(page.getByTestId('remove-cluster').getByRole('heading')).toContainText(label);
     },
   );
+
+  test('asks for the password of a pasted user, and is duplicated and exported from the sidebar', {
+    tag: [inFull.tag, ownApp.tag],
+  }, async ({ page }) => {
+    const { cert, key } = etcd.client;
+    const files = `--cacert ${etcd.authority.ca} --cert ${cert} --key ${key}`;
+    const password = page.getByTestId('connect-password');
+    await page.getByTestId('add-cluster').click();
+    await page.getByTestId('remote-name').fill('production');
+    await page
+      .getByTestId('remote-address')
+      .fill(`etcdctl --endpoints=${etcd.url} ${files} --user=root`);
+    await page.getByTestId('remote-connect').click();
+    await expect(page.getByTestId('try-result')).toContainText('Enter the password for root');
+    await expect(password).toBeFocused();
+    await screenshots(page, 'connect-password');
+    await page.getByTestId('connect-changes').selectOption('guarded');
+    await password.fill('secret');
+    await password.press('Enter');
+    await expect(page.getByTestId('guarded')).toBeVisible();
+
+    await page.getByTestId('sidebar-production').click({ button: 'right', delay: 100 });
+    await page.getByRole('menuitem', { name: 'Duplicate…' }).click();
+    await expect(page.getByTestId('connect-user')).toBeFocused();
+    await screenshots(page, 'connect-duplicate');
+    await page.keyboard.type('somebody');
+    await page.keyboard.press('Tab');
+    await page.keyboard.type('word');
+    await page.keyboard.press('Enter');
+    await expect(page.getByTestId('current-user')).toContainText('somebody');
+    await expect(page.getByTestId('guarded')).toHaveAttribute('title', /^You must type/);
+
+    await page.getByTestId('sidebar-production').press('Shift+F10');
+    await screenshots(page, 'sidebar-menu');
+    await page.getByRole('menuitem', { name: 'Export connection…' }).click();
+    await expectAccessible(page, 'export-cluster');
+    await screenshots(page, 'export-cluster');
+    const { path } = await savedBy(page, () => page.getByTestId('export-cluster-do').click());
+    const { clusters } = JSON.parse(readFileSync(path, 'utf8'));
+    expect(clusters).toMatchObject([{ name: 'production', user: 'root', guarded: true }]);
+    await expect(page.getByTestId('sidebar-production')).toBeFocused();
+    await expect(page.getByTestId('cluster-menu')).toContainText('production-copy');
+  });
 
   test(
     'reports each missing setting, stores secrets separately, and can be edited',

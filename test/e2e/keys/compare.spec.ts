@@ -49,60 +49,61 @@ test('Compare ignores a field, and does not apply the keys that differ only ther
   await expect(page.getByTestId('compare-ignored')).toBeHidden();
 });
 
-test('Compare lists the changes since an entry of History, keeps a selection and reverts it', async ({
-  page,
-  target: { client },
-}) => {
-  await client.put(
-    '/config/eu/retry.json',
-    '{"service":"checkout","maxAttempts":3,"initialMs":100}',
-  );
-  await client.put('/config/eu/timeout-ms', '2500');
-  await client.put(`${DEPLOYMENTS}checkout-gateway-canary`, 'replicas: 2');
-  await client.put(
-    '/config/eu/retry.json',
-    '{"service":"checkout","maxAttempts":5,"initialMs":50}',
-  );
-  await client.put('/config/eu/timeout-ms', '9000');
-  await client.put(`${DEPLOYMENTS}checkout-gateway-stable`, 'replicas: 6');
-  await client.delete(`${DEPLOYMENTS}checkout-gateway-canary`);
+test(
+  'Compare lists the changes since an entry of History, keeps a selection and reverts it',
+  inFull,
+  async ({ page, target: { client } }) => {
+    await client.put(
+      '/config/eu/retry.json',
+      '{"service":"checkout","maxAttempts":3,"initialMs":100}',
+    );
+    await client.put('/config/eu/timeout-ms', '2500');
+    await client.put(`${DEPLOYMENTS}checkout-gateway-canary`, 'replicas: 2');
+    await client.put(
+      '/config/eu/retry.json',
+      '{"service":"checkout","maxAttempts":5,"initialMs":50}',
+    );
+    await client.put('/config/eu/timeout-ms', '9000');
+    await client.put(`${DEPLOYMENTS}checkout-gateway-stable`, 'replicas: 6');
+    await client.delete(`${DEPLOYMENTS}checkout-gateway-canary`);
 
-  await goTo(page, 'history');
-  await page.getByTestId('history-entry').nth(3).click();
-  await page.getByTestId('history-more').click();
-  await page.getByTestId('menu-compare-since').click();
-  const rows = page.getByTestId('compare-row');
-  await expect(rows).toHaveText([
-    /maxAttempts:\s+3\s*→\s*5/,
-    /2500\s*→\s*9000/,
-    /Deleted/,
-    /Added/,
-  ]);
-  await expect(page.getByTestId('compare-folder')).toHaveCount(2);
-  await screenshots(page, 'compare-changes');
-  await rows.first().click();
-  await expect(page.getByTestId('compare-values')).toContainText('"maxAttempts": 5');
-  await page.getByTestId('compare-folder').first().getByRole('checkbox').check();
-  await rows.nth(2).getByRole('checkbox').check();
-  await page.getByTestId('compare-left-prefix').fill('/unfinished');
-  await goTo(page, 'overview');
-  await goTo(page, 'compare');
-  await expect(page.getByTestId('compare-kept')).toBeVisible();
-  await expect(page.getByTestId('compare-left-prefix')).toHaveValue('/unfinished');
-  await expect(page.getByTestId('compare-selected')).toHaveText('3 selected');
-  await screenshots(page, 'compare-selected');
+    await goTo(page, 'history');
+    await page.getByTestId('history-entry').nth(3).click();
+    await page.getByTestId('history-more').click();
+    await page.getByTestId('menu-compare-since').click();
+    const rows = page.getByTestId('compare-row');
+    await expect(rows).toHaveText([
+      /maxAttempts:\s+3\s*→\s*5/,
+      /2500\s*→\s*9000/,
+      /Deleted/,
+      /Added/,
+    ]);
+    await expect(page.getByTestId('compare-folder')).toHaveCount(2);
+    await screenshots(page, 'compare-changes');
+    await rows.first().click();
+    await expect(page.getByTestId('compare-values')).toContainText('"maxAttempts": 5');
+    await page.getByTestId('compare-folder').first().getByRole('checkbox').check();
+    await rows.nth(2).getByRole('checkbox').check();
+    await page.getByTestId('compare-left-prefix').fill('/unfinished');
+    await goTo(page, 'overview');
+    await goTo(page, 'compare');
+    await expect(page.getByTestId('compare-kept')).toBeVisible();
+    await expect(page.getByTestId('compare-left-prefix')).toHaveValue('/unfinished');
+    await expect(page.getByTestId('compare-selected')).toHaveText('3 selected');
+    await screenshots(page, 'compare-selected');
 
-  await page.getByTestId('compare-apply-right').click();
-  await expect(page.getByTestId('apply-run')).toHaveText('Revert 3 keys');
-  await expectAccessible(page, 'apply-dialog');
-  await screenshots(page, 'compare-revert');
-  await client.put('/config/eu/timeout-ms', 'theirs');
-  await page.getByTestId('apply-run').click();
-  await expect(page.getByTestId('apply-outcome')).toHaveText('Reverted 2 keys.');
-  await expect(page.getByTestId('apply-skipped')).toContainText('timeout-ms');
-  await page.getByTestId('apply-close').click();
-  await expect(rows).toHaveText([/theirs/, /Added/]);
-});
+    await page.getByTestId('compare-apply-right').click();
+    await expect(page.getByTestId('apply-run')).toHaveText('Revert 3 keys');
+    await expectAccessible(page, 'apply-dialog');
+    await screenshots(page, 'compare-revert');
+    await client.put('/config/eu/timeout-ms', 'theirs');
+    await page.getByTestId('apply-run').click();
+    await expect(page.getByTestId('apply-outcome')).toHaveText('Reverted 2 keys.');
+    await expect(page.getByTestId('apply-skipped')).toContainText('timeout-ms');
+    await page.getByTestId('apply-close').click();
+    await expect(rows).toHaveText([/theirs/, /Added/]);
+  },
+);
 
 test('a selection in Compare survives other tabs and filters, and only it is applied', async ({
   page,

@@ -51,51 +51,52 @@ test('History follows changes with their previous values, and reverts an edit', 
   await expect(id('value-pane')).toContainText('typo');
 });
 
-test('History folds a script into one row, and reverts all but one of its changes or restores its folder', async ({
-  page,
-  target: { client },
-}) => {
-  const id = (name: string) => page.getByTestId(name);
-  const rows = id('history-entry');
-  await putMany(client, 120, (i) => [`${DEPLOYMENTS}${i}`, 'replicas: 2']);
-  const stored = await client.local(DEPLOYMENTS);
-  // A script that directly follows the compaction of the shared cluster could have begun before it.
-  for (let i = 0; i < 3; i++) await client.put('/heartbeat', `${i}`);
-  await Promise.all([...stored.keys()].map((key) => client.put(key, 'replicas: 0')));
-  await client.put('/shops/settings/currency', 'EUR');
-  await goTo(page, 'history');
-  await expect(rows).toHaveText([/currency/, /eu-west\/.*at least 99 keys changed/s]);
-  await rows.first().click();
-  await id('history-restore-folder').click();
-  await expect(id('compare-row')).toHaveText([/currency/]);
+test(
+  'History folds a script into one row, and reverts all but one of its changes or restores its folder',
+  inFull,
+  async ({ page, target: { client } }) => {
+    const id = (name: string) => page.getByTestId(name);
+    const rows = id('history-entry');
+    await putMany(client, 120, (i) => [`${DEPLOYMENTS}${i}`, 'replicas: 2']);
+    const stored = await client.local(DEPLOYMENTS);
+    // A script that directly follows the compaction of the shared cluster could have begun before it.
+    for (let i = 0; i < 3; i++) await client.put('/heartbeat', `${i}`);
+    await Promise.all([...stored.keys()].map((key) => client.put(key, 'replicas: 0')));
+    await client.put('/shops/settings/currency', 'EUR');
+    await goTo(page, 'history');
+    await expect(rows).toHaveText([/currency/, /eu-west\/.*at least 99 keys changed/s]);
+    await rows.first().click();
+    await id('history-restore-folder').click();
+    await expect(id('compare-row')).toHaveText([/currency/]);
 
-  await goTo(page, 'history');
-  await rows.nth(1).click();
-  await expect(rows.nth(1)).toContainText(/(?<!least )120 keys changed/);
-  await page.keyboard.press('ArrowRight');
-  await expect(rows.nth(2)).toContainText('canary');
-  await screenshots(page, 'history-run');
-  await id('history-expand').click();
-  await id('history-tick').nth(3).uncheck();
-  await expect(id('history-selected')).toHaveText('119 changes selected');
-  await screenshots(page, 'history-selection');
-  await id('history-revert').click();
-  await expect(id('revert-key').first()).toHaveText(/canary.*replicas:\s*0\s*→\s*2/s);
-  await expect(id('revert-neighbours')).toContainText('In between');
-  await id('revert-key').nth(1).click();
-  await expect(id('revert-dialog').getByTestId('history-values')).toContainText('replicas: 2');
-  await screenshots(page, 'history-revert-selection');
-  await id('revert-run').click();
-  await expect(id('bulk-outcome')).toContainText('119 keys reverted');
-  await id('revert-close').click();
+    await goTo(page, 'history');
+    await rows.nth(1).click();
+    await expect(rows.nth(1)).toContainText(/(?<!least )120 keys changed/);
+    await page.keyboard.press('ArrowRight');
+    await expect(rows.nth(2)).toContainText('canary');
+    await screenshots(page, 'history-run');
+    await id('history-expand').click();
+    await id('history-tick').nth(3).uncheck();
+    await expect(id('history-selected')).toHaveText('119 changes selected');
+    await screenshots(page, 'history-selection');
+    await id('history-revert').click();
+    await expect(id('revert-key').first()).toHaveText(/canary.*replicas:\s*0\s*→\s*2/s);
+    await expect(id('revert-neighbours')).toContainText('In between');
+    await id('revert-key').nth(1).click();
+    await expect(id('revert-dialog').getByTestId('history-values')).toContainText('replicas: 2');
+    await screenshots(page, 'history-revert-selection');
+    await id('revert-run').click();
+    await expect(id('bulk-outcome')).toContainText('119 keys reverted');
+    await id('revert-close').click();
 
-  await rows.filter({ has: id('history-run') }).click();
-  await id('history-restore-folder').click();
-  await id('compare-apply-right').click();
-  await id('apply-run').click();
-  await expect(id('apply-outcome')).toContainText('1 key');
-  expect(await client.local('/shops/')).toEqual(stored.set('/shops/settings/currency', 'EUR'));
-});
+    await rows.filter({ has: id('history-run') }).click();
+    await id('history-restore-folder').click();
+    await id('compare-apply-right').click();
+    await id('apply-run').click();
+    await expect(id('apply-outcome')).toContainText('1 key');
+    expect(await client.local('/shops/')).toEqual(stored.set('/shops/settings/currency', 'EUR'));
+  },
+);
 
 test('History restores deleted keys, and states a compaction and an unknown period', {
   tag: [inFull.tag, ownApp.tag],

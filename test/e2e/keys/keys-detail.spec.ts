@@ -49,54 +49,57 @@ async function revisionOf(client: Etcd3, key: string): Promise<number> {
 }
 
 test.describe('the key detail pane', () => {
-  test('detects the format of a value, and remembers a manually chosen format', async ({
-    page,
-    etcd3: client,
-  }) => {
-    const kubernetes = Buffer.concat([
-      Buffer.from('k8s\0'),
-      message([1, message([1, 'v1'], [2, 'ConfigMap'])], [2, configMap()], [3, ''], [4, '']),
-    ]);
-    await client.put('/v/a.json').value('{"b":[1,2],"id":12345678901234567890}');
-    await client.put('/v/b.yaml').value('# limits\nlimits:\n  cpu: 2\nnames:\n  - a\n');
-    await client.put('/v/c.xml').value('<beans><bean id="x"><p>1</p></bean></beans>');
-    await client.put('/v/d.gz').value(gzipSync('{"packed":true}'));
-    await client.put('/v/e.bomb').value(gzipSync(Buffer.alloc(20 * 1024 * 1024)));
-    await client.put('/v/f.pb').value(message([1, 150], [2, message([1, 'inner'], [2, 7])]));
-    await client.put('/v/g.k8s').value(kubernetes);
-    await client.put('/v/h.bin').value(Buffer.from([0, 255, 254, 1]));
-    const pane = page.getByTestId('value-pane');
-    const expectKind = async (key: string, kind: string, text: string | RegExp) => {
-      await show(page, key);
-      await expect(pane).toHaveAttribute('data-mode', kind);
-      await expect(pane).toContainText(text);
-    };
-    await expectKind('/v/a.json', 'json', '"id": 12345678901234567890');
-    await screenshots(page, 'detail-json');
-    await expectKind('/v/b.yaml', 'yaml', 'cpu: 2');
-    await expectKind('/v/c.xml', 'xml', /^\d*.*<bean id="x">/s);
-    await expectKind('/v/d.gz', 'unpacked', '"packed": true');
-    await expect(page.getByTestId('value-facts')).toContainText('gzip');
-    await show(page, '/v/e.bomb');
-    await expect(page.getByTestId('value-problem')).toContainText('16 MiB');
-    await screenshots(page, 'detail-bomb');
-    await expectKind('/v/f.pb', 'protobuf', '1: "inner"');
-    await expectKind('/v/g.k8s', 'kubernetes', 'namespace: kube-system');
-    await expect(page.getByTestId('value-decoded')).toContainText('ConfigMap kube-system/coredns');
-    await screenshots(page, 'detail-k8s');
-    await expectKind('/v/h.bin', 'hex', '00 ff fe 01');
+  test(
+    'detects the format of a value, and remembers a manually chosen format',
+    inFull,
+    async ({ page, etcd3: client }) => {
+      const kubernetes = Buffer.concat([
+        Buffer.from('k8s\0'),
+        message([1, message([1, 'v1'], [2, 'ConfigMap'])], [2, configMap()], [3, ''], [4, '']),
+      ]);
+      await client.put('/v/a.json').value('{"b":[1,2],"id":12345678901234567890}');
+      await client.put('/v/b.yaml').value('# limits\nlimits:\n  cpu: 2\nnames:\n  - a\n');
+      await client.put('/v/c.xml').value('<beans><bean id="x"><p>1</p></bean></beans>');
+      await client.put('/v/d.gz').value(gzipSync('{"packed":true}'));
+      await client.put('/v/e.bomb').value(gzipSync(Buffer.alloc(20 * 1024 * 1024)));
+      await client.put('/v/f.pb').value(message([1, 150], [2, message([1, 'inner'], [2, 7])]));
+      await client.put('/v/g.k8s').value(kubernetes);
+      await client.put('/v/h.bin').value(Buffer.from([0, 255, 254, 1]));
+      const pane = page.getByTestId('value-pane');
+      const expectKind = async (key: string, kind: string, text: string | RegExp) => {
+        await show(page, key);
+        await expect(pane).toHaveAttribute('data-mode', kind);
+        await expect(pane).toContainText(text);
+      };
+      await expectKind('/v/a.json', 'json', '"id": 12345678901234567890');
+      await screenshots(page, 'detail-json');
+      await expectKind('/v/b.yaml', 'yaml', 'cpu: 2');
+      await expectKind('/v/c.xml', 'xml', /^\d*.*<bean id="x">/s);
+      await expectKind('/v/d.gz', 'unpacked', '"packed": true');
+      await expect(page.getByTestId('value-facts')).toContainText('gzip');
+      await show(page, '/v/e.bomb');
+      await expect(page.getByTestId('value-problem')).toContainText('16 MiB');
+      await screenshots(page, 'detail-bomb');
+      await expectKind('/v/f.pb', 'protobuf', '1: "inner"');
+      await expectKind('/v/g.k8s', 'kubernetes', 'namespace: kube-system');
+      await expect(page.getByTestId('value-decoded')).toContainText(
+        'ConfigMap kube-system/coredns',
+      );
+      await screenshots(page, 'detail-k8s');
+      await expectKind('/v/h.bin', 'hex', '00 ff fe 01');
 
-    await show(page, '/v/a.json');
-    await page.getByTestId('value-mode').selectOption('base64');
-    await expect(pane).toContainText('eyJiIjpb');
-    await show(page, '/v/b.yaml');
-    await expect(pane).toHaveAttribute('data-mode', 'base64');
-    await page.reload();
-    await show(page, '/v/b.yaml');
-    await expect(pane).toHaveAttribute('data-mode', 'base64');
-    await page.getByTestId('value-mode').selectOption('auto');
-    await expect(pane).toHaveAttribute('data-mode', 'yaml');
-  });
+      await show(page, '/v/a.json');
+      await page.getByTestId('value-mode').selectOption('base64');
+      await expect(pane).toContainText('eyJiIjpb');
+      await show(page, '/v/b.yaml');
+      await expect(pane).toHaveAttribute('data-mode', 'base64');
+      await page.reload();
+      await show(page, '/v/b.yaml');
+      await expect(pane).toHaveAttribute('data-mode', 'base64');
+      await page.getByTestId('value-mode').selectOption('auto');
+      await expect(pane).toHaveAttribute('data-mode', 'yaml');
+    },
+  );
 
   test(
     'shows the size, revisions, version and lease countdown',

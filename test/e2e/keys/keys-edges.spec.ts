@@ -16,57 +16,58 @@ async function expectNoOverflow(page: Page): Promise<void> {
 }
 
 onEachKind('the key list of', () => {
-  test('handles no keys, one key, a very long key, a very large value and a cluster outage', async ({
-    page,
-    target: { client, etcd },
-  }) => {
-    const rows = page.getByTestId('key-row');
-    await goTo(page, 'keys');
-    await expect(page.getByTestId('keys-empty')).toBeVisible();
-    await screenshots(page, 'edge-none');
+  test(
+    'handles no keys, one key, a very long key, a very large value and a cluster outage',
+    inFull,
+    async ({ page, target: { client, etcd } }) => {
+      const rows = page.getByTestId('key-row');
+      await goTo(page, 'keys');
+      await expect(page.getByTestId('keys-empty')).toBeVisible();
+      await screenshots(page, 'edge-none');
 
-    await client.put('/one', 'value');
-    await expect(rows).toHaveCount(1);
-    await expect(page.getByTestId('keys-say')).toHaveText('1 key.');
+      await client.put('/one', 'value');
+      await expect(rows).toHaveCount(1);
+      await expect(page.getByTestId('keys-say')).toHaveText('1 key.');
 
-    await client.put(LONG_KEY, 'of a long key');
-    await rows.filter({ hasText: '/long/' }).click();
-    await expect(page.getByTestId('value-pane')).toContainText('of a long key');
-    await expectNoOverflow(page);
-    await screenshots(page, 'edge-long-key');
+      await client.put(LONG_KEY, 'of a long key');
+      await rows.filter({ hasText: '/long/' }).click();
+      await expect(page.getByTestId('value-pane')).toContainText('of a long key');
+      await expectNoOverflow(page);
+      await screenshots(page, 'edge-long-key');
 
-    const value = JSON.stringify({ list: 'item '.repeat(MEGABYTE / 5) });
-    await client.put('/big.json', value);
-    await page.mouse.move(0, 0);
-    await rows.filter({ hasText: '/big.json' }).click();
-    await expect(page.getByTestId('key-size')).toContainText('977 KiB');
-    await expect(page.getByTestId('value-pane')).toContainText('item item');
-    await expectNoOverflow(page);
-    await screenshots(page, 'edge-big-value');
+      const value = JSON.stringify({ list: 'item '.repeat(MEGABYTE / 5) });
+      await client.put('/big.json', value);
+      await page.mouse.move(0, 0);
+      await rows.filter({ hasText: '/big.json' }).click();
+      await expect(page.getByTestId('key-size')).toContainText('977 KiB');
+      await expect(page.getByTestId('value-pane')).toContainText('item item');
+      await expectNoOverflow(page);
+      await screenshots(page, 'edge-big-value');
 
-    // The loaded keys stay visible, with a warning that they may be stale.
-    if (etcd === undefined) {
-      await page.getByTestId('cluster-menu').click();
-      await page.getByTestId('menu-stop').click();
-      await page.getByTestId('stop-dialog-do').click();
-      await expect(page.getByTestId('keys-stopped')).toBeVisible({ timeout: 30_000 });
-    } else {
-      await etcd.kill();
-      await expect(page.getByTestId('outage')).toBeVisible({ timeout: 30_000 });
-    }
-    await expect(rows).toHaveCount(3);
-    await rows.filter({ hasText: '/one' }).click();
-    await screenshots(page, `edge-gone-${etcd === undefined ? 'local' : 'etcd'}`);
-    if (etcd === undefined) {
-      await page.getByTestId('cluster-menu').click();
-      await page.getByTestId('menu-start').click();
-    } else {
-      await etcd.start();
-    }
-    await healthy(page);
-    await expect(page.getByTestId('value-pane')).toContainText('value', { timeout: 30_000 });
-    await expect(rows).toHaveCount(3);
-  });
+      // The loaded keys stay visible, with a warning that they may be stale.
+      if (etcd === undefined) {
+        await page.getByTestId('cluster-menu').click();
+        await page.getByTestId('menu-stop').click();
+        await page.getByTestId('stop-dialog-do').click();
+        await expect(page.getByTestId('keys-stopped')).toBeVisible({ timeout: 30_000 });
+      } else {
+        await etcd.kill();
+        await expect(page.getByTestId('outage')).toBeVisible({ timeout: 30_000 });
+      }
+      await expect(rows).toHaveCount(3);
+      await rows.filter({ hasText: '/one' }).click();
+      await screenshots(page, `edge-gone-${etcd === undefined ? 'local' : 'etcd'}`);
+      if (etcd === undefined) {
+        await page.getByTestId('cluster-menu').click();
+        await page.getByTestId('menu-start').click();
+      } else {
+        await etcd.start();
+      }
+      await healthy(page);
+      await expect(page.getByTestId('value-pane')).toContainText('value', { timeout: 30_000 });
+      await expect(rows).toHaveCount(3);
+    },
+  );
 });
 
 test(

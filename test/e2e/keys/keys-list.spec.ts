@@ -1,6 +1,7 @@
 import type { Page } from '@playwright/test';
 import type { Etcd3 } from 'etcd3';
 import { until } from '#base/testing/wait.ts';
+import { inFull } from '../../support/full.ts';
 import { stumbles } from '../a11y.ts';
 import {
   asProgram,
@@ -219,44 +220,49 @@ async function arrange(page: Page, client: Etcd3): Promise<void> {
 }
 
 test.describe('keys', () => {
-  test('can be sorted and starred, and stars and the divider position survive a reload', ({
-    page,
-    etcd3,
-  }) => arrange(page, etcd3));
-  test('are browsed as a tree', ({ page, etcd3 }) => browseAsTree(page, etcd3));
-  test('can be listed by range, selected, and copied from the row menu', ({ page, etcd3 }) =>
-    workOnRows(page, etcd3));
+  test(
+    'can be sorted and starred, and stars and the divider position survive a reload',
+    inFull,
+    ({ page, etcd3 }) => arrange(page, etcd3),
+  );
+  test('are browsed as a tree', inFull, ({ page, etcd3 }) => browseAsTree(page, etcd3));
+  test(
+    'can be listed by range, selected, and copied from the row menu',
+    inFull,
+    ({ page, etcd3 }) => workOnRows(page, etcd3),
+  );
 });
 
-test('a folder is written once and stays on top, and long names are cut differently', async ({
-  page,
-  target: { client },
-}) => {
-  const folder = '/config/production/eu-west-1/notification-dispatcher/';
-  const nameOf = (i: number) => `circuit-breaker-thresholds-for-upstream-${10_000 + i}`;
-  await putMany(client, 60, (i) => [folder + nameOf(i), 'v']);
-  for (const middle of 'AB')
-    await client.put(`/a/${'x'.repeat(500)}${middle}${'y'.repeat(500)}`, 'v');
-  await page.setViewportSize({ width: 1_280, height: 800 });
-  await goTo(page, 'keys');
-  const list = page.getByTestId('keys-list');
-  await page
-    .getByTestId('key-row')
-    .filter({ hasText: nameOf(0) })
-    .click();
-  await expect(page.getByTestId('key-name')).toContainText(nameOf(0));
-  await expect(page.getByTestId('folder-row')).toHaveText(['/a/ 2 keys', `${folder} 60 keys`]);
-  const names = await readKeyNames(page.getByTestId('key-row'));
-  expect(names.slice(0, 3).map(({ text }) => text)).toEqual([
-    expect.stringMatching(/….*A.*…y+$/),
-    expect.stringMatching(/….*B.*…y+$/),
-    nameOf(0),
-  ]);
-  expect(names.filter(({ isClipped }) => isClipped)).toEqual([]);
+test(
+  'a folder is written once and stays on top, and long names are cut differently',
+  inFull,
+  async ({ page, target: { client } }) => {
+    const folder = '/config/production/eu-west-1/notification-dispatcher/';
+    const nameOf = (i: number) => `circuit-breaker-thresholds-for-upstream-${10_000 + i}`;
+    await putMany(client, 60, (i) => [folder + nameOf(i), 'v']);
+    for (const middle of 'AB')
+      await client.put(`/a/${'x'.repeat(500)}${middle}${'y'.repeat(500)}`, 'v');
+    await page.setViewportSize({ width: 1_280, height: 800 });
+    await goTo(page, 'keys');
+    const list = page.getByTestId('keys-list');
+    await page
+      .getByTestId('key-row')
+      .filter({ hasText: nameOf(0) })
+      .click();
+    await expect(page.getByTestId('key-name')).toContainText(nameOf(0));
+    await expect(page.getByTestId('folder-row')).toHaveText(['/a/ 2 keys', `${folder} 60 keys`]);
+    const names = await readKeyNames(page.getByTestId('key-row'));
+    expect(names.slice(0, 3).map(({ text }) => text)).toEqual([
+      expect.stringMatching(/….*A.*…y+$/),
+      expect.stringMatching(/….*B.*…y+$/),
+      nameOf(0),
+    ]);
+    expect(names.filter(({ isClipped }) => isClipped)).toEqual([]);
 
-  await list.press('End');
-  await expect(page.getByTestId('stuck-heading')).toContainText(folder);
-  await expect(page.getByTestId('key-row').filter({ hasText: nameOf(59) })).toBeInViewport({
-    ratio: 0.9,
-  });
-});
+    await list.press('End');
+    await expect(page.getByTestId('stuck-heading')).toContainText(folder);
+    await expect(page.getByTestId('key-row').filter({ hasText: nameOf(59) })).toBeInViewport({
+      ratio: 0.9,
+    });
+  },
+);

@@ -16,42 +16,42 @@ async function edit(page: Page, key: string, text: string): Promise<void> {
   await page.keyboard.insertText(text);
 }
 
-test('five keys are changed at one revision in at most 18 steps, and undone together', async ({
-  page,
-  target: { nodes },
-  etcd3: client,
-}) => {
-  test.skip(!has('etcdctl'), 'etcdctl was not found');
-  const keys = ['host', 'name', 'pool', 'port', 'user'].map((name) => `/app/db/${name}`);
-  for (const key of keys) await client.put(key).value('old');
-  const stored = () => {
-    const { stdout } = etcdctl(nodes, 'get', '--prefix', '/app/', '-w', 'json');
-    const kvs: { value: string; mod_revision: number }[] = JSON.parse(stdout).kvs;
-    const revisions = new Set(kvs.map((kv) => kv.mod_revision)).size;
-    return { values: kvs.map(({ value }) => atob(value)), revisions };
-  };
-  await keepToasts(page);
-  await goTo(page, 'keys');
-  // A step is a click, a key press or an entered text.
-  await page.evaluate(`globalThis.steps = 0;
+test(
+  'five keys are changed at one revision in at most 18 steps, and undone together',
+  inFull,
+  async ({ page, target: { nodes }, etcd3: client }) => {
+    test.skip(!has('etcdctl'), 'etcdctl was not found');
+    const keys = ['host', 'name', 'pool', 'port', 'user'].map((name) => `/app/db/${name}`);
+    for (const key of keys) await client.put(key).value('old');
+    const stored = () => {
+      const { stdout } = etcdctl(nodes, 'get', '--prefix', '/app/', '-w', 'json');
+      const kvs: { value: string; mod_revision: number }[] = JSON.parse(stdout).kvs;
+      const revisions = new Set(kvs.map((kv) => kv.mod_revision)).size;
+      return { values: kvs.map(({ value }) => atob(value)), revisions };
+    };
+    await keepToasts(page);
+    await goTo(page, 'keys');
+    // A step is a click, a key press or an entered text.
+    await page.evaluate(`globalThis.steps = 0;
     for (const type of ['mousedown', 'keydown', 'beforeinput']) addEventListener(type, () => steps++, true);`);
 
-  for (const key of keys) await edit(page, key, `new ${key}`);
-  await expect(page.getByTestId('changes-bar')).toContainText('5 unsaved changes');
-  await screenshots(page, 'tabs-unsaved');
-  await page.getByTestId('changes-review').click();
-  await expectAccessible(page, 'changes-dialog');
-  await page.getByTestId('changes-save').click();
-  const toast = page.getByTestId('toast');
-  await expect(toast).toContainText('Saved 5 changes in');
-  expect(await page.evaluate('steps')).toBe(17);
-  expect(stored()).toEqual({ values: keys.map((key) => `new ${key}`), revisions: 1 });
-  await expect(page.getByTestId('changes-bar')).toBeHidden();
+    for (const key of keys) await edit(page, key, `new ${key}`);
+    await expect(page.getByTestId('changes-bar')).toContainText('5 unsaved changes');
+    await screenshots(page, 'tabs-unsaved');
+    await page.getByTestId('changes-review').click();
+    await expectAccessible(page, 'changes-dialog');
+    await page.getByTestId('changes-save').click();
+    const toast = page.getByTestId('toast');
+    await expect(toast).toContainText('Saved 5 changes in');
+    expect(await page.evaluate('steps')).toBe(17);
+    expect(stored()).toEqual({ values: keys.map((key) => `new ${key}`), revisions: 1 });
+    await expect(page.getByTestId('changes-bar')).toBeHidden();
 
-  await toast.getByRole('button', { name: 'Undo' }).click();
-  await expect(toast).toContainText('Undone');
-  expect(stored()).toEqual({ values: keys.map(() => 'old'), revisions: 1 });
-});
+    await toast.getByRole('button', { name: 'Undo' }).click();
+    await expect(toast).toContainText('Undone');
+    expect(stored()).toEqual({ values: keys.map(() => 'old'), revisions: 1 });
+  },
+);
 
 test(
   'collected changes survive a reload and a conflict, and a guard confirms their deletion',
@@ -312,35 +312,39 @@ test(
   },
 );
 
-test('an edit of a busy key is merged, saved and reverted', async ({ page, etcd3: client }) => {
-  const value = (tick: number, limit: number) =>
-    `{"id":18446744073709551615,"changeTime":"t${tick}","limit":${limit}}`;
-  await client.put('/busy').value(value(0, 100));
-  await keepToasts(page);
-  await goTo(page, 'keys');
-  await row(page, '/busy').click();
-  await page.keyboard.press('e');
-  await expect(page.getByTestId('draft-input')).toBeFocused();
-  await page.keyboard.press('ControlOrMeta+A');
-  await page.keyboard.insertText(value(0, 200));
-  await page.getByTestId('changes-review').click();
-  const diff = page.getByTestId('change-diff');
-  await expect(diff).toContainText('200');
-  await client.put('/busy').value(value(1, 100));
-  const save = page.getByTestId('changes-save');
-  await expect(save).toContainText('Merge and save');
-  await expect(page.getByTestId('their-fields')).toContainText('t1');
-  await screenshots(page, 'tabs-merge-and-save');
-  await client.put('/busy').value(value(2, 100));
-  await save.click();
-  const toast = page.getByTestId('toast');
-  await expect(toast).toContainText('Merged and saved /busy');
-  expect(await client.get('/busy')).toBe(value(2, 200));
+test(
+  'an edit of a busy key is merged, saved and reverted',
+  inFull,
+  async ({ page, etcd3: client }) => {
+    const value = (tick: number, limit: number) =>
+      `{"id":18446744073709551615,"changeTime":"t${tick}","limit":${limit}}`;
+    await client.put('/busy').value(value(0, 100));
+    await keepToasts(page);
+    await goTo(page, 'keys');
+    await row(page, '/busy').click();
+    await page.keyboard.press('e');
+    await expect(page.getByTestId('draft-input')).toBeFocused();
+    await page.keyboard.press('ControlOrMeta+A');
+    await page.keyboard.insertText(value(0, 200));
+    await page.getByTestId('changes-review').click();
+    const diff = page.getByTestId('change-diff');
+    await expect(diff).toContainText('200');
+    await client.put('/busy').value(value(1, 100));
+    const save = page.getByTestId('changes-save');
+    await expect(save).toContainText('Merge and save');
+    await expect(page.getByTestId('their-fields')).toContainText('t1');
+    await screenshots(page, 'tabs-merge-and-save');
+    await client.put('/busy').value(value(2, 100));
+    await save.click();
+    const toast = page.getByTestId('toast');
+    await expect(toast).toContainText('Merged and saved /busy');
+    expect(await client.get('/busy')).toBe(value(2, 200));
 
-  await client.put('/busy').value(value(3, 200));
-  await toast.getByRole('button', { name: 'Undo' }).click();
-  await toast.getByRole('button', { name: 'Revert my edit…' }).click();
-  await expect(save).toContainText('Merge and save');
-  await save.click();
-  await expect.poll(() => client.get('/busy').string()).toBe(value(3, 100));
-});
+    await client.put('/busy').value(value(3, 200));
+    await toast.getByRole('button', { name: 'Undo' }).click();
+    await toast.getByRole('button', { name: 'Revert my edit…' }).click();
+    await expect(save).toContainText('Merge and save');
+    await save.click();
+    await expect.poll(() => client.get('/busy').string()).toBe(value(3, 100));
+  },
+);

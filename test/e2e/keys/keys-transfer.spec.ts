@@ -3,6 +3,7 @@ import { basename, dirname } from 'node:path';
 import type { Page } from '@playwright/test';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { etcdctl } from '../../support/cluster.ts';
+import { inFull } from '../../support/full.ts';
 import { expectAccessible } from '../a11y.ts';
 import { expect, goTo, putMany, runCode, screenshots, test } from '../fixtures.ts';
 import { savedBy } from '../saved.ts';
@@ -79,148 +80,151 @@ test.describe('key export and import', () => {
     etcdctl(nodes, 'lease', 'revoke', lease);
   });
 
-  test('round-trips keys through files, previews conflicts, undoes an import and reports invalid lines', async ({
-    page,
-    target: { nodes, client },
-  }, info) => {
-    const all = () => etcdctl(nodes, 'get', '/f/', '--prefix', '-w', 'fields').stdout;
-    const values = () =>
-      all()
-        .split('\n')
-        .filter((line) => /^"(Key|Value)"/.test(line));
-    const lastOf = (key: string) => etcdctl(nodes, 'get', '--print-value-only', key).stdout.trim();
-    await putMany(client, KEYS, (i) => [`/f/${i}`, `value ${i}\n`]);
-    etcdctl(nodes, 'put', '/f/bytes', '\u0001\u0002 ünïcode');
-    const before = values();
-    await goTo(page, 'keys');
-    await page.getByTestId('keys-search').fill('/f/');
-    await expect(page.getByTestId('keys-say')).toContainText(`${KEYS + 1}`);
+  test(
+    'round-trips keys through files, previews conflicts, undoes an import and reports invalid lines',
+    inFull,
+    async ({ page, target: { nodes, client } }, info) => {
+      const all = () => etcdctl(nodes, 'get', '/f/', '--prefix', '-w', 'fields').stdout;
+      const values = () =>
+        all()
+          .split('\n')
+          .filter((line) => /^"(Key|Value)"/.test(line));
+      const lastOf = (key: string) =>
+        etcdctl(nodes, 'get', '--print-value-only', key).stdout.trim();
+      await putMany(client, KEYS, (i) => [`/f/${i}`, `value ${i}\n`]);
+      etcdctl(nodes, 'put', '/f/bytes', '\u0001\u0002 ünïcode');
+      const before = values();
+      await goTo(page, 'keys');
+      await page.getByTestId('keys-search').fill('/f/');
+      await expect(page.getByTestId('keys-say')).toContainText(`${KEYS + 1}`);
 
-    for (const format of ['JSON Lines', 'YAML']) {
-      const path = await exportAs(page, format);
-      if (format === 'YAML') await expectAccessible(page, 'export-dialog');
-      if (format === 'YAML') await screenshots(page, 'export');
-      const named = info.outputPath(format === 'YAML' ? 'keys.yaml' : 'keys.jsonl');
-      await writeFile(named, await readFile(path));
-      // The copied command also writes an importable file.
-      if (format === 'YAML') {
-        await rm(named);
-        await runCode(page, 'export-code', 'raftdeck', dirname(named));
+      for (const format of ['JSON Lines', 'YAML']) {
+        const path = await exportAs(page, format);
+        if (format === 'YAML') await expectAccessible(page, 'export-dialog');
+        if (format === 'YAML') await screenshots(page, 'export');
+        const named = info.outputPath(format === 'YAML' ? 'keys.yaml' : 'keys.jsonl');
+        await writeFile(named, await readFile(path));
+        // The copied command also writes an importable file.
+        if (format === 'YAML') {
+          await rm(named);
+          await runCode(page, 'export-code', 'raftdeck', dirname(named));
+        }
+        await page.keyboard.press('Escape');
+        expect(etcdctl(nodes, 'del', '/f/', '--prefix').code).toBe(0);
+        // An empty prefix can be imported into.
+        await page.getByTestId('keys-more').click();
+        await page.getByTestId('menu-refresh').click();
+        await expect(page.getByTestId('keys-none')).toBeVisible();
+        await (format === 'YAML' ? drop : importFrom)(page, named);
+        await expect(page.getByTestId('import-adds')).toContainText(`${KEYS + 1} keys`);
+        await expectAccessible(page, 'import-dialog');
+        await page.getByTestId('import-run').click();
+        await expect(page.getByTestId('bulk-outcome')).toContainText(`${KEYS + 1} keys written`);
+        await page.getByTestId('import-close').click();
+        expect(values()).toEqual(before);
       }
-      await page.keyboard.press('Escape');
-      expect(etcdctl(nodes, 'del', '/f/', '--prefix').code).toBe(0);
-      // An empty prefix can be imported into.
-      await page.getByTestId('keys-more').click();
-      await page.getByTestId('menu-refresh').click();
-      await expect(page.getByTestId('keys-none')).toBeVisible();
-      await (format === 'YAML' ? drop : importFrom)(page, named);
-      await expect(page.getByTestId('import-adds')).toContainText(`${KEYS + 1} keys`);
-      await expectAccessible(page, 'import-dialog');
-      await page.getByTestId('import-run').click();
-      await expect(page.getByTestId('bulk-outcome')).toContainText(`${KEYS + 1} keys written`);
-      await page.getByTestId('import-close').click();
-      expect(values()).toEqual(before);
-    }
 
-    // Existing keys are skipped unless overwriting is requested, and the import can be undone.
-    const path = info.outputPath('some.jsonl');
-    const lines = ['1', '2', 'new'].map((name) =>
-      JSON.stringify({ key: `/f/${name}`, value: 'from file' }),
-    );
-    await writeFile(path, `${lines.join('\n')}\n`);
-    await importFrom(page, path);
-    await expect(page.getByTestId('import-adds')).toContainText('1 key');
-    await expect(page.getByTestId('import-skipped')).toContainText('2 keys');
-    await expect(page.getByTestId('import-conflicts')).toContainText('2 keys');
-    await page.getByTestId('import-overwrite').check();
-    await expect(page.getByTestId('import-changes')).toContainText('2 keys');
-
-    // The user can decide for each existing key, and the generated code reflects the choices.
-    const imported = () => ['1', '2', 'new'].map((name) => lastOf(`/f/${name}`));
-    const keepSecond = async () => {
-      const second = page.getByTestId('import-choice').filter({ hasText: '/f/2' });
-      await second.getByRole('radio', { name: 'Keep' }).click();
-      await expect(page.getByTestId('import-skipped')).toContainText('1 key');
-    };
-    await keepSecond();
-    await screenshots(page, 'import');
-    await runCode(page, 'import-code', 'raftdeck', dirname(path));
-    expect(imported()).toEqual(['from file', 'value 2', 'from file']);
-    await page.keyboard.press('Escape');
-    await client.put('/f/1', 'value 1\n');
-    expect(etcdctl(nodes, 'del', '/f/new').code).toBe(0);
-
-    for (const way of ['code', 'button']) {
+      // Existing keys are skipped unless overwriting is requested, and the import can be undone.
+      const path = info.outputPath('some.jsonl');
+      const lines = ['1', '2', 'new'].map((name) =>
+        JSON.stringify({ key: `/f/${name}`, value: 'from file' }),
+      );
+      await writeFile(path, `${lines.join('\n')}\n`);
       await importFrom(page, path);
+      await expect(page.getByTestId('import-adds')).toContainText('1 key');
+      await expect(page.getByTestId('import-skipped')).toContainText('2 keys');
+      await expect(page.getByTestId('import-conflicts')).toContainText('2 keys');
       await page.getByTestId('import-overwrite').check();
+      await expect(page.getByTestId('import-changes')).toContainText('2 keys');
+
+      // The user can decide for each existing key, and the generated code reflects the choices.
+      const imported = () => ['1', '2', 'new'].map((name) => lastOf(`/f/${name}`));
+      const keepSecond = async () => {
+        const second = page.getByTestId('import-choice').filter({ hasText: '/f/2' });
+        await second.getByRole('radio', { name: 'Keep' }).click();
+        await expect(page.getByTestId('import-skipped')).toContainText('1 key');
+      };
       await keepSecond();
-      await page.getByTestId('import-run').click();
-      await expect(page.getByTestId('bulk-outcome')).toContainText('2 keys written');
+      await screenshots(page, 'import');
+      await runCode(page, 'import-code', 'raftdeck', dirname(path));
       expect(imported()).toEqual(['from file', 'value 2', 'from file']);
-      if (way === 'code') {
-        await runCode(page, 'import-undo-code', 'raftdeck', dirname(path));
-      } else {
-        await page.getByTestId('import-undo').click();
-        await expect(page.getByTestId('bulk-outcome')).toContainText(
-          'Undone: 1 key deleted, 1 restored',
-        );
+      await page.keyboard.press('Escape');
+      await client.put('/f/1', 'value 1\n');
+      expect(etcdctl(nodes, 'del', '/f/new').code).toBe(0);
+
+      for (const way of ['code', 'button']) {
+        await importFrom(page, path);
+        await page.getByTestId('import-overwrite').check();
+        await keepSecond();
+        await page.getByTestId('import-run').click();
+        await expect(page.getByTestId('bulk-outcome')).toContainText('2 keys written');
+        expect(imported()).toEqual(['from file', 'value 2', 'from file']);
+        if (way === 'code') {
+          await runCode(page, 'import-undo-code', 'raftdeck', dirname(path));
+        } else {
+          await page.getByTestId('import-undo').click();
+          await expect(page.getByTestId('bulk-outcome')).toContainText(
+            'Undone: 1 key deleted, 1 restored',
+          );
+        }
+        await page.getByTestId('import-close').click();
+        expect(values()).toEqual(before);
       }
-      await page.getByTestId('import-close').click();
+
+      // An invalid file is rejected, with errors listed by line.
+      await writeFile(path, '{"key":"/f/x","value":"1"}\nnot json\n{"key":"/f/x","value":"2"}\n');
+      await importFrom(page, path);
+      await expect(page.getByTestId('import-faults')).toContainText('2 errors');
+      await expect(page.getByTestId('import-fault-list')).toContainText('line 2');
+      await expect(page.getByTestId('import-run')).toBeDisabled();
+      await screenshots(page, 'import-faults');
+      await page.getByTestId('import-skip').check();
+      await expect(page.getByTestId('import-run')).toBeEnabled();
+      await page.keyboard.press('Escape');
       expect(values()).toEqual(before);
-    }
 
-    // An invalid file is rejected, with errors listed by line.
-    await writeFile(path, '{"key":"/f/x","value":"1"}\nnot json\n{"key":"/f/x","value":"2"}\n');
-    await importFrom(page, path);
-    await expect(page.getByTestId('import-faults')).toContainText('2 errors');
-    await expect(page.getByTestId('import-fault-list')).toContainText('line 2');
-    await expect(page.getByTestId('import-run')).toBeDisabled();
-    await screenshots(page, 'import-faults');
-    await page.getByTestId('import-skip').check();
-    await expect(page.getByTestId('import-run')).toBeEnabled();
-    await page.keyboard.press('Escape');
-    expect(values()).toEqual(before);
+      // etcdctl's output format is detected. For a bare key-value pair, the user can choose the format.
+      const dump = etcdctl(nodes, 'get', '/f/1', '-w', 'json').stdout;
+      await writeFile(path, dump);
+      await importFrom(page, path);
+      await expect(page.getByTestId('import-format')).toHaveValue('etcdctl');
+      await page.getByTestId('import-prefix').fill('/copy');
+      await page.getByTestId('import-prefix').press('Enter');
+      await expect(page.getByTestId('import-new')).toContainText('/copy/f/1');
+      await screenshots(page, 'import-etcdctl');
+      await page.keyboard.press('Escape');
+      const [{ key, value }] = JSON.parse(dump).kvs;
+      await writeFile(path, JSON.stringify({ key, value }));
+      await importFrom(page, path);
+      await expect(page.getByTestId('import-run')).toBeDisabled();
+      await screenshots(page, 'import-doubt');
+      await expect(page.getByTestId('import-reading-etcdctl')).toContainText('/f/1');
+      await page.getByTestId('import-reading-etcdctl').getByRole('button').click();
+      await expect(page.getByTestId('import-format')).toHaveValue('etcdctl');
+    },
+  );
 
-    // etcdctl's output format is detected. For a bare key-value pair, the user can choose the format.
-    const dump = etcdctl(nodes, 'get', '/f/1', '-w', 'json').stdout;
-    await writeFile(path, dump);
-    await importFrom(page, path);
-    await expect(page.getByTestId('import-format')).toHaveValue('etcdctl');
-    await page.getByTestId('import-prefix').fill('/copy');
-    await page.getByTestId('import-prefix').press('Enter');
-    await expect(page.getByTestId('import-new')).toContainText('/copy/f/1');
-    await screenshots(page, 'import-etcdctl');
-    await page.keyboard.press('Escape');
-    const [{ key, value }] = JSON.parse(dump).kvs;
-    await writeFile(path, JSON.stringify({ key, value }));
-    await importFrom(page, path);
-    await expect(page.getByTestId('import-run')).toBeDisabled();
-    await screenshots(page, 'import-doubt');
-    await expect(page.getByTestId('import-reading-etcdctl')).toContainText('/f/1');
-    await page.getByTestId('import-reading-etcdctl').getByRole('button').click();
-    await expect(page.getByTestId('import-format')).toHaveValue('etcdctl');
-  });
-
-  test('imports a file in the encoding that the user chooses, and previews it', async ({
-    page,
-    target: { nodes },
-  }, info) => {
-    const path = info.outputPath('cities.csv');
-    await writeFile(path, Buffer.from('/city/a;Berlin\n/city/b;Wroc\xb3aw\n', 'latin1'));
-    await goTo(page, 'keys');
-    await importFrom(page, path);
-    await expect(page.getByTestId('import-run')).toBeDisabled();
-    await expect(page.getByTestId('import-needs-encoding')).toContainText('Line 2');
-    await expectAccessible(page, 'import-dialog');
-    await expect(page.getByRole('dialog')).not.toContainText('revision 0');
-    await screenshots(page, 'import-encoding');
-    await page.getByTestId('import-encoding').selectOption('windows-1252');
-    await expect(page.getByTestId('import-example')).toContainText('Wroc³aw');
-    await page.getByTestId('import-encoding').selectOption('windows-1250');
-    await expect(page.getByTestId('import-example')).toContainText('Wrocław');
-    await page.getByTestId('import-run').click();
-    await expect
-      .poll(() => etcdctl(nodes, 'get', '--print-value-only', '/city/b').stdout)
-      .toBe('Wrocław\n');
-  });
+  test(
+    'imports a file in the encoding that the user chooses, and previews it',
+    inFull,
+    async ({ page, target: { nodes } }, info) => {
+      const path = info.outputPath('cities.csv');
+      await writeFile(path, Buffer.from('/city/a;Berlin\n/city/b;Wroc\xb3aw\n', 'latin1'));
+      await goTo(page, 'keys');
+      await importFrom(page, path);
+      await expect(page.getByTestId('import-run')).toBeDisabled();
+      await expect(page.getByTestId('import-needs-encoding')).toContainText('Line 2');
+      await expectAccessible(page, 'import-dialog');
+      await expect(page.getByRole('dialog')).not.toContainText('revision 0');
+      await screenshots(page, 'import-encoding');
+      await page.getByTestId('import-encoding').selectOption('windows-1252');
+      await expect(page.getByTestId('import-example')).toContainText('Wroc³aw');
+      await page.getByTestId('import-encoding').selectOption('windows-1250');
+      await expect(page.getByTestId('import-example')).toContainText('Wrocław');
+      await page.getByTestId('import-run').click();
+      await expect
+        .poll(() => etcdctl(nodes, 'get', '--print-value-only', '/city/b').stdout)
+        .toBe('Wrocław\n');
+    },
+  );
 });

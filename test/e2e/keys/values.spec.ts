@@ -32,50 +32,48 @@ async function type(page: Page, json: unknown): Promise<void> {
   await page.keyboard.insertText(JSON.stringify(json, null, 2));
 }
 
-test(
-  'a protobuf value is edited as JSON, and keeps unknown fields',
-  ownApp,
-  async ({ page, etcd3 }) => {
-    const order = (id: number, units: number, mark: string) =>
-      Buffer.concat([field(1, id), field(2, 'gift'), field(3, field(1, units), field(8, mark))]);
-    await etcd3.put('/orders/1').value(order(7, 12, 'old'));
-    await etcd3.put('/orders/readme').value('not a message');
-    await show(page, '/orders/1');
-    await page.getByTestId('value-schemas').click();
-    await expect(page.getByTestId('schema-prefix')).toHaveValue('/orders/');
-    await page.getByTestId('schema-chooser').setInputFiles(upload('order.proto', ORDER));
-    await expect(page.getByTestId('schema-problem')).toContainText('common/money.proto');
-    await page.getByTestId('schema-chooser').setInputFiles(upload('money.proto', MONEY));
-    await page.getByTestId('schema-type').selectOption('shop.v1.Order');
-    await expectAccessible(page, 'schemas-dialog');
-    await screenshots(page, 'values-schemas');
-    await page.getByTestId('schemas-save').click();
-    await expect(page.getByTestId('key-value')).toContainText('"units": "12"');
-    await expect(page.getByTestId('value-note')).toContainText('total.#8');
-    await screenshots(page, 'values-message');
+test('a protobuf value is edited as JSON, and keeps unknown fields', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ page, etcd3 }) => {
+  const order = (id: number, units: number, mark: string) =>
+    Buffer.concat([field(1, id), field(2, 'gift'), field(3, field(1, units), field(8, mark))]);
+  await etcd3.put('/orders/1').value(order(7, 12, 'old'));
+  await etcd3.put('/orders/readme').value('not a message');
+  await show(page, '/orders/1');
+  await page.getByTestId('value-schemas').click();
+  await expect(page.getByTestId('schema-prefix')).toHaveValue('/orders/');
+  await page.getByTestId('schema-chooser').setInputFiles(upload('order.proto', ORDER));
+  await expect(page.getByTestId('schema-problem')).toContainText('common/money.proto');
+  await page.getByTestId('schema-chooser').setInputFiles(upload('money.proto', MONEY));
+  await page.getByTestId('schema-type').selectOption('shop.v1.Order');
+  await expectAccessible(page, 'schemas-dialog');
+  await screenshots(page, 'values-schemas');
+  await page.getByTestId('schemas-save').click();
+  await expect(page.getByTestId('key-value')).toContainText('"units": "12"');
+  await expect(page.getByTestId('value-note')).toContainText('total.#8');
+  await screenshots(page, 'values-message');
 
-    await page.getByTestId('key-edit').click();
-    await type(page, { totl: {} });
-    await page.getByTestId('changes-review').click();
-    await expect(page.getByTestId('change-invalid')).toContainText('totl');
-    await page.getByTestId('change-open').click();
-    await expect(page.getByTestId('draft-invalid')).toContainText('totl');
-    await type(page, { id: '7', note: 'gift', total: { units: '13' } });
-    await page.getByTestId('changes-review').click();
-    await expect(page.getByTestId('change-diff')).toContainText('"13"');
-    // Another client changes a different field and the unknown one, so the save must merge.
-    await etcd3.put('/orders/1').value(order(8, 12, 'new'));
-    await page.getByTestId('changes-dialog').getByRole('button', { name: 'Merge…' }).click();
-    await saveChanges(page);
-    await expect.poll(() => etcd3.get('/orders/1').buffer()).toEqual(order(8, 13, 'new'));
-    await page.getByRole('button', { name: 'Undo', exact: true }).click();
-    await expect(page.getByTestId('key-value')).toContainText('"units": "12"');
+  await page.getByTestId('key-edit').click();
+  await type(page, { totl: {} });
+  await page.getByTestId('changes-review').click();
+  await expect(page.getByTestId('change-invalid')).toContainText('totl');
+  await page.getByTestId('change-open').click();
+  await expect(page.getByTestId('draft-invalid')).toContainText('totl');
+  await type(page, { id: '7', note: 'gift', total: { units: '13' } });
+  await page.getByTestId('changes-review').click();
+  await expect(page.getByTestId('change-diff')).toContainText('"13"');
+  // Another client changes a different field and the unknown one, so the save must merge.
+  await etcd3.put('/orders/1').value(order(8, 12, 'new'));
+  await page.getByTestId('changes-dialog').getByRole('button', { name: 'Merge…' }).click();
+  await saveChanges(page);
+  await expect.poll(() => etcd3.get('/orders/1').buffer()).toEqual(order(8, 13, 'new'));
+  await page.getByRole('button', { name: 'Undo', exact: true }).click();
+  await expect(page.getByTestId('key-value')).toContainText('"units": "12"');
 
-    await show(page, '/orders/readme');
-    await expect(page.getByTestId('value-note')).toContainText('not a valid shop.v1.Order');
-    await expect(page.getByTestId('key-value')).toContainText('not a message');
-  },
-);
+  await show(page, '/orders/readme');
+  await expect(page.getByTestId('value-note')).toContainText('not a valid shop.v1.Order');
+  await expect(page.getByTestId('key-value')).toContainText('not a message');
+});
 
 test('a Secret is masked in every viewer until it is revealed', ownApp, async ({ page, etcd3 }) => {
   const [key, locked] = ['/registry/secrets/shop/db', '/registry/secrets/shop/locked'];

@@ -1,5 +1,7 @@
 /** Types in the viewer through Chromium's input pipeline, including its clipboard and its input method. */
+
 import type { Page } from '@playwright/test';
+import { inFull } from '../../support/full.ts';
 import { expect, goTo, test } from '../fixtures.ts';
 
 const ROUTES = 'name: checkout\nhost: checkout.staging.svc\n';
@@ -31,7 +33,7 @@ async function save(page: Page): Promise<void> {
   await expect(page.getByTestId('changes-dialog')).toBeHidden();
 }
 
-test('replacing a word and saving it takes four steps', async ({ page, etcd3 }) => {
+test('replacing a word and saving it takes four steps', inFull, async ({ page, etcd3 }) => {
   await etcd3.put('routes').value(ROUTES);
   await show(page, 'routes');
 
@@ -52,25 +54,29 @@ test('replacing a word and saving it takes four steps', async ({ page, etcd3 }) 
   expect(await etcd3.get('flag').string()).toBe('true');
 });
 
-test('no hint shows a key that would be typed, and no button moves', async ({ page, etcd3 }) => {
-  await etcd3.put('routes').value(ROUTES);
-  await show(page, 'routes');
-  const hints = page.getByTestId('keys-view').locator('kbd').filter({ visible: true });
-  await expect(hints).toHaveText(['N', '/', 'E']);
-  const box = await page.getByTestId('keys-new').boundingBox();
+test(
+  'no hint shows a key that would be typed, and no button moves',
+  inFull,
+  async ({ page, etcd3 }) => {
+    await etcd3.put('routes').value(ROUTES);
+    await show(page, 'routes');
+    const hints = page.getByTestId('keys-view').locator('kbd').filter({ visible: true });
+    await expect(hints).toHaveText(['N', '/', 'E']);
+    const box = await page.getByTestId('keys-new').boundingBox();
 
-  await doubleClick(page, 'staging');
-  await expect(hints).toHaveCount(0);
-  await expect(page.getByTestId('open-palette').locator('kbd')).toBeVisible();
-  expect(await page.getByTestId('keys-new').boundingBox()).toEqual(box);
+    await doubleClick(page, 'staging');
+    await expect(hints).toHaveCount(0);
+    await expect(page.getByTestId('open-palette').locator('kbd')).toBeVisible();
+    expect(await page.getByTestId('keys-new').boundingBox()).toEqual(box);
 
-  await page.getByTestId('keys-list').focus();
-  await expect(hints).toHaveCount(3);
-  await page.keyboard.press('/');
-  await expect(hints).toHaveCount(0);
-});
+    await page.getByTestId('keys-list').focus();
+    await expect(hints).toHaveCount(3);
+    await page.keyboard.press('/');
+    await expect(hints).toHaveCount(0);
+  },
+);
 
-test('every kind of input starts the edit at the selection', async ({ page, etcd3 }) => {
+test('every kind of input starts the edit at the selection', inFull, async ({ page, etcd3 }) => {
   const stored = String.raw`{"city":"\u5317","word":"staging"}`;
   await etcd3.put('app').value(stored);
   await show(page, 'app');
@@ -140,7 +146,7 @@ test('every kind of input starts the edit at the selection', async ({ page, etcd
   expect(await etcd3.get('app').string()).toBe(stored.replace('staging', 'é你好!'));
 });
 
-test('Find, Tab and Esc in the viewer start no edit', async ({ page, etcd3 }) => {
+test('Find, Tab and Esc in the viewer start no edit', inFull, async ({ page, etcd3 }) => {
   await etcd3.put('routes').value(ROUTES);
   await show(page, 'routes');
   const viewer = page.getByTestId('key-value');

@@ -94,32 +94,30 @@ function scenesNamed(...names: string[]) {
   return SCENES.filter(({ name }) => names.includes(name));
 }
 
-test(
-  'a short walk through a local cluster finds no problem',
-  ownApp,
-  async ({ app: { page }, writers }) => {
-    const views = await sidebarViews(page);
-    const company = await openCompany(await endpoints(page), CALM_COMPANY);
-    try {
-      const driver = await Driver.attach(page, { reach: 'keys' });
-      const command = `${RUN} -g "short walk"`;
-      const plan = { ...QUICK_PLAN, seed: SHORT_SEED, activeViews: ['keys'], command };
-      const live = {
-        writers,
-        scenes: scenesNamed('reading gzip', 'a value that shrinks in a hidden tab'),
-      };
-      const walk = new Walk(driver, { ...plan, live, prepareClusters: async () => ['dev'] });
-      await walk.run();
-      expect(walk.live.comparisons).toBeGreaterThan(5);
-      const visited = walk.visits.map((visit) => visit.replace(/^dev\/| \w+$/g, ''));
-      expect(visited).toEqual(expect.arrayContaining(views));
-      expect(walk.visits).toContain('dev/keys zh');
-      expect(driver.steps).toEqual(expect.arrayContaining(['press mod+/', 'press /', 'press F']));
-    } finally {
-      await company.close();
-    }
-  },
-);
+test('a short walk through a local cluster finds no problem', {
+  tag: [inFull.tag, ownApp.tag],
+}, async ({ app: { page }, writers }) => {
+  const views = await sidebarViews(page);
+  const company = await openCompany(await endpoints(page), CALM_COMPANY);
+  try {
+    const driver = await Driver.attach(page, { reach: 'keys' });
+    const command = `${RUN} -g "short walk"`;
+    const plan = { ...QUICK_PLAN, seed: SHORT_SEED, activeViews: ['keys'], command };
+    const live = {
+      writers,
+      scenes: scenesNamed('reading gzip', 'a value that shrinks in a hidden tab'),
+    };
+    const walk = new Walk(driver, { ...plan, live, prepareClusters: async () => ['dev'] });
+    await walk.run();
+    expect(walk.live.comparisons).toBeGreaterThan(5);
+    const visited = walk.visits.map((visit) => visit.replace(/^dev\/| \w+$/g, ''));
+    expect(visited).toEqual(expect.arrayContaining(views));
+    expect(walk.visits).toContain('dev/keys zh');
+    expect(driver.steps).toEqual(expect.arrayContaining(['press mod+/', 'press /', 'press F']));
+  } finally {
+    await company.close();
+  }
+});
 
 test('a walk through every view finds no problem', { tag: [ownApp.tag, inFull.tag] }, async ({
   app,

@@ -12,8 +12,6 @@ export interface RevertRules {
   includesLeased: boolean;
   /** Reverts a change even if the key has changed again. */
   isForced?: boolean;
-  /** The key is absent, but was created and deleted again after its newest selected change. */
-  isDeletedAgain?: boolean;
   /** Returns whether a version must not be written again, because it is marked for deletion. */
   isTerminating(version: KeyValue): boolean;
 }
@@ -21,6 +19,8 @@ export interface RevertRules {
 interface RevertedChange extends Versions {
   /** The lease of `before` can be attached, or there was none. */
   hasLiveLease: boolean;
+  /** The key is absent because of a later deletion that is not selected. */
+  isDeletedAgain: boolean;
 }
 
 export class KeyRevert {
@@ -39,6 +39,7 @@ export class KeyRevert {
   #state: KeyState | null;
   /** Why the changes since the last reverted one are not reverted. */
   #obstacle: 'skipped' | 'terminating' | 'leased' | null = null;
+  #isDeletedAgain = false;
 
   constructor(key: Buffer, present: KeyValue | null, rules: RevertRules) {
     this.key = key;
@@ -48,19 +49,38 @@ export class KeyRevert {
   }
 
   /** Reverts the next older change. Values are compared instead of revisions, so that the reverts can follow each other. */
-  add({ before, after, revision, hasLiveLease }: RevertedChange): void {
+  add({ before, after, revision, hasLiveLease, isDeletedAgain }: RevertedChange): void {
+    this.#isDeletedAgain ||= isDeletedAgain;
     const state = this.#state;
     const isReplaced = after !== null && before?.lease !== after.lease;
     const restoresLease = hasLiveLease && isReplaced && state?.lease === after.lease;
     const hasPreviousValue = isSameValue(state, before);
-    // A key that was deleted and created again is not the one that this revision created.
-    const isOtherKey = before === null && state?.createRevision !== after?.createRevision;
+    // The net change of a span can also hide a deletion and a creation.
+    const isCreation = after !== null && before?.createRevision !== after.createRevision;
+    // A key that was deleted and created again is not the one that this change created.
+    const isOtherKey = isCreation && state?.createRevision !== after.createRevision;
     const hasOtherValue = !(hasPreviousValue || isSameValue(state, after));
-    const hasChangedAgain = isOtherKey || hasOtherValue || this.#rules.isDeletedAgain === true;
-    if (hasPreviousValue && !restoresLease) this.#obstacle = null;
-    else if (hasChangedAgain && !this.#rules.isForced) this.#obstacle ??= 'skipped';
+    const hasChangedAgain = isOtherKey || hasOtherValue || this.#isDeletedAgain;
+    const wroteValue = this.valueRevision === after?.modRevision;
+    if (hasPreviousValue && !restoresLease) {
+      this.#obstacle = null;
+      if (wroteValue) this.valueRevision = before?.modRevision ?? 0;
+    } else if (hasChangedAgain && !this.#rules.isForced) this.#obstacle ??= 'skipped';
     else if (before !== null && this.#rules.isTerminating(before)) this.#obstacle ??= 'terminating';
     else this.#revert({ before, revision, hasLiveLease }, restoresLease);
+
+    if (this.#obstacle !== null) {
+      if (wroteValue) this.#keepPresent();
+    } else if (isCreation && !isOtherKey && before !== null && this.#state !== null) {
+      this.#state = { ...this.#state, createRevision: before.createRevision };
+    }
+  }
+
+  /** Drops the reverts so far, because they would leave the value of a selected change. */
+  #keepPresent(): void {
+    this.#state = this.#present;
+    this.losesLease = false;
+    this.valueRevision = 0;
   }
 
   get verdict(): RevertVerdict {
@@ -94,7 +114,7 @@ export class KeyRevert {
 
   /** With `restoresLease`, the reverted change has set the key's current lease, so that lease does not stay. */
   #revert(
-    { before, revision, hasLiveLease }: Omit<RevertedChange, 'after'>,
+    { before, revision, hasLiveLease }: Omit<RevertedChange, 'after' | 'isDeletedAgain'>,
     restoresLease: boolean,
   ): void {
     const state = this.#state;

@@ -4,14 +4,22 @@
  */
 import { CodedError } from '#base/errors.ts';
 import { sharedPrefix } from '#common/keys/folders.ts';
-import type { KeyChange } from '#contract/history/history.ts';
+import type { KeyChange, RevisionSpan } from '#contract/history/history.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { planCheapReplay } from '../keys/revisions/replay-guard.ts';
 import { type HistorySource, replayChanges } from './events.ts';
 import { listedRanges, readableUnder } from './listed-ranges.ts';
 
+/** The revisions in which undos and reverts have deleted each key, by the key's name. */
+type OwnDeletions = ReadonlyMap<string, readonly number[]>;
+
 export interface RevertSource extends HistorySource {
-  bulk: { undoRevisions(after: number): Promise<ReadonlySet<number>> };
+  bulk: { revertingDeletions(after: number): Promise<OwnDeletions> };
+}
+
+interface CheckedRevert {
+  checkedAt: number;
+  spans?: readonly RevisionSpan[] | undefined;
 }
 
 type SelectedChange = Pick<KeyChange, 'key' | 'revision'>;
@@ -26,25 +34,44 @@ export class LaterDeletions {
   readonly #source: RevertSource;
   readonly #changes: readonly SelectedChange[];
   readonly #checkedAt: number;
+  readonly #spans: readonly RevisionSpan[];
   #found: Promise<Found> | undefined;
+  #own: Promise<OwnDeletions> | undefined;
 
-  constructor(source: RevertSource, changes: readonly SelectedChange[], checkedAt: number) {
+  constructor(source: RevertSource, changes: readonly SelectedChange[], revert: CheckedRevert) {
     this.#source = source;
     this.#changes = changes;
-    this.#checkedAt = checkedAt;
+    this.#checkedAt = revert.checkedAt;
+    this.#spans = revert.spans ?? [];
   }
 
   /**
-   * Takes the newest selected change of a key that it deleted. Returns whether the key was deleted again, or null if
-   * reading that is beyond History's budget. One replay serves all keys.
+   * Takes a selected change of a key that is absent, and whether the key existed after that change. Returns whether a
+   * client has deleted the key since, or null if reading that is beyond History's budget. One replay serves all keys.
    */
-  async follow({ key, revision }: SelectedChange, signal?: AbortSignal): Promise<boolean | null> {
+  async follow(
+    { key, revision }: SelectedChange,
+    hasExisted: boolean,
+    signal?: AbortSignal,
+  ): Promise<boolean | null> {
+    if (hasExisted) {
+      const own = (await this.#ownDeletions()).get(nameOf(key));
+      if (!own?.some((one) => one > revision)) return true;
+    }
     // Creating the key and deleting it again takes two revisions.
     if (this.#checkedAt - revision < 2) return false;
     this.#found ??= this.#find(signal ?? new AbortController().signal);
     const { names, checkedAfter } = await this.#found;
     if (names.has(nameOf(key))) return true;
     return checkedAfter <= revision + 1 ? false : null;
+  }
+
+  /** Undoing a revert or reverting a creation deletes keys too, which must not prevent the next revert. */
+  #ownDeletions(): Promise<OwnDeletions> {
+    this.#own ??= this.#source.bulk.revertingDeletions(
+      this.#changes.reduce((min, { revision }) => Math.min(min, revision), this.#checkedAt),
+    );
+    return this.#own;
   }
 
   async #find(signal: AbortSignal): Promise<Found> {
@@ -56,15 +83,19 @@ export class LaterDeletions {
     const deletions: { name: string; revision: number }[] = [];
     const add = ({ key, revision }: KeyChange): void => {
       const name = nameOf(key);
-      if (revision > (newest.get(name) ?? revision)) deletions.push({ name, revision });
+      if (revision <= (newest.get(name) ?? revision)) return;
+      // The net changes of a span lack a key that it has both created and deleted.
+      const isSelected = this.#spans.some(
+        ({ after, upTo }) => after < revision && revision <= upTo,
+      );
+      if (!isSelected) deletions.push({ name, revision });
     };
     const checkedAfter = await this.#replay(after, add, signal).catch((error: unknown) => {
       if (signal.aborted || !(error instanceof CodedError)) throw error;
       return this.#checkedAt;
     });
-    // Undoing a revert deletes the restored keys again, which must not prevent a second attempt.
-    const undos = deletions.length === 0 ? null : await this.#source.bulk.undoRevisions(after);
-    const foreign = deletions.filter(({ revision }) => !undos?.has(revision));
+    const own = deletions.length === 0 ? null : await this.#ownDeletions();
+    const foreign = deletions.filter(({ name, revision }) => !own?.get(name)?.includes(revision));
     return { names: new Set(foreign.map(({ name }) => name)), checkedAfter };
   }
 

@@ -19,7 +19,7 @@ const { signal } = new AbortController();
 const ALL = { prefix: Buffer.alloc(0), isKey: false, onlyDeletions: false };
 
 /** `life` distinguishes a key from an earlier one with its name. */
-type Row = { value: string; life: number } | undefined;
+type Row = { value: string; life: number; revision?: number } | undefined;
 
 class Store extends MemoryHistory {
   rows = new Map<string, Row>();
@@ -29,7 +29,9 @@ class Store extends MemoryHistory {
   write(writes: Record<string, string | null>) {
     const changes = Object.entries(writes).map(([key, value]) => {
       const before = this.rows.get(key);
-      const after = value === null ? undefined : { value, life: before?.life ?? this.revision };
+      const revision = this.revision + 1;
+      const after =
+        value === null ? undefined : { value, life: before?.life ?? revision, revision };
       this.rows.set(key, after);
       return { key, before, after };
     });
@@ -72,11 +74,16 @@ class Store extends MemoryHistory {
 
   revertOneByOne(revisions: readonly number[]) {
     const rows = new Map(this.rows);
+    const deletedLater = new Set<string>();
     for (const revision of revisions.toSorted((a, b) => b - a)) {
       for (const { key, before, after } of this.log.get(revision) ?? []) {
         const present = rows.get(key);
-        if (present?.value !== after?.value || (!before && present?.life !== after?.life)) continue;
-        rows.set(key, before && { value: before.value, life: (present ?? before).life });
+        if (after && !present) deletedLater.add(key);
+        if (present?.value !== after?.value || deletedLater.has(key)) continue;
+        if (!before && present?.life !== after?.life) {
+          // The value of a selected change is never written.
+          if (present?.revision === revision) rows.set(key, this.rows.get(key));
+        } else rows.set(key, before && { ...before, life: (present ?? before).life });
       }
     }
     return valuesOf(rows);

@@ -153,7 +153,7 @@ async function startPlan(
   const changes = [...distinct.values()].sort(
     (a, b) => compareBytes(a.key, b.key) || b.revision - a.revision,
   );
-  const laterDeletions = new LaterDeletions(source, changes, revert.checkedAt);
+  const laterDeletions = new LaterDeletions(source, changes, revert);
   return { changes, leases: new UsableLeases(source.etcd, role.keys), laterDeletions };
 }
 
@@ -216,20 +216,21 @@ async function* revertKeys(
     await leases.read(toCheck);
     for (const [i, { key, revision }] of some.entries()) {
       const one = versions[i] as Versions;
-      if (!current?.[0].key.equals(key)) {
+      const isNewest = !current?.[0].key.equals(key);
+      if (current === undefined || isNewest) {
         if (current !== undefined) yield choose(current);
         const [copy, present] = [Buffer.from(key), presents[i] ?? null];
-        const looksUntouched = present === null && one.after === null;
-        const isDeletedAgain =
-          looksUntouched && (await laterDeletions.follow({ key, revision }, signal));
-        isUnchecked = isDeletedAgain === null;
-        current = [
-          new KeyRevert(copy, present, { ...rules, isDeletedAgain: isDeletedAgain === true }),
-          new KeyRevert(copy, present, forcedRules),
-        ];
+        current = [new KeyRevert(copy, present, rules), new KeyRevert(copy, present, forcedRules)];
+        isUnchecked = false;
       }
+      // The deletion of a key that this change left in place matters only if an older change could restore the key.
+      const isOldest = Buffer.compare(changes[first + i + 1]?.key ?? Buffer.of(), key) !== 0;
+      const needsCheck = current[0].value === null && (one.after === null ? isNewest : !isOldest);
+      const found =
+        needsCheck && (await laterDeletions.follow({ key, revision }, one.after !== null, signal));
+      isUnchecked ||= found === null;
       const hasLiveLease = one.before !== null && leases.has(toCheck[i] ?? 0n);
-      for (const way of current) way.add({ ...one, hasLiveLease });
+      for (const way of current) way.add({ ...one, hasLiveLease, isDeletedAgain: found === true });
     }
   }
   if (current !== undefined) yield choose(current);

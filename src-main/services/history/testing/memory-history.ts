@@ -84,5 +84,6 @@ export class MemoryHistory {
     times: { clock: new FakeClock() },
     growth: { findCheapStart: async () => Number.POSITIVE_INFINITY },
     lists: new ListCache(),
+    bulk: { revertingDeletions: async () => new Map() },
   } as never;
 }

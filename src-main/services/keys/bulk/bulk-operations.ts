@@ -25,6 +25,7 @@ import type { ClusterAccess } from '../../users/access.ts';
 import { RoleCheck } from '../../users/role-check.ts';
 import type { BulkChange } from '../bulk-change.ts';
 import type { AppliedEdit } from '../key-edit.ts';
+import { nameOf } from '../key-lookup.ts';
 import type { ReplayPolicy } from '../revisions/replay-policy.ts';
 import { bulkSteps, checkBulk, type PlanEtcd, withGrantedLease } from './bulk-plan.ts';
 import type { RunProgress } from './bulk-progress.ts';
@@ -296,19 +297,21 @@ export class BulkOperations implements Disposable {
     return this.#folder.withJournal(id, read);
   }
 
-  /** Returns the revisions that undos have written since a revision. A redo does not count. */
-  async undoRevisions(after: number): Promise<Set<number>> {
-    const revisions = new Set<number>();
+  /** Returns for each key's name the revisions in which undos and reverts have deleted it. A redo does not count. */
+  async revertingDeletions(after: number): Promise<Map<string, number[]>> {
+    const deletions = new Map<string, number[]>();
     for (const { id, header, isRedo, progress } of await this.#folder.all()) {
-      if (header.work.kind !== 'undo' || isRedo || progress.revision <= after) continue;
+      const isReverting = header.work.kind === 'undo' ? !isRedo : isRevert(header.work);
+      if (!isReverting || progress.revision <= after) continue;
       await this.readJournal(id, async (journal) => {
         for await (const { steps, revision } of journal.done()) {
-          // A transaction that writes nothing reports the revision of an earlier write.
-          if (steps.length > 0) revisions.add(revision);
+          for (const { key, put } of steps.flatMap(({ changes }) => changes)) {
+            if (put === null) deletions.getOrInsert(nameOf(key), []).push(revision);
+          }
         }
       });
     }
-    return revisions;
+    return deletions;
   }
 
   skippedKeys(id: string, sink: StreamSink<SkippedKey[]>): StreamSource {

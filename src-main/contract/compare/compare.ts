@@ -22,7 +22,14 @@ const kinds = z.array(z.enum(COMPARE_KINDS)).max(COMPARE_KINDS.length);
 
 /** Every word of `text` must occur in the key. Each of `words` must be in the key, a value or the summary. */
 const filter = z
-  .object({ kinds, text: z.string().max(1_000), words: searchWords.optional(), decodesKeys })
+  .object({
+    kinds,
+    text: z.string().max(1_000),
+    words: searchWords.optional(),
+    decodesKeys,
+    /** Only the keys that the comparison `inherits` pass. */
+    onlyInherited: z.boolean().optional(),
+  })
   .strict();
 
 /** Keys or folders, without the prefix of a side, and whether each is selected. */
@@ -125,6 +132,8 @@ export const COMPARE_STREAMS = {
         within: bulkScope.optional(),
         /** Keys that differ only in these fields count as equal. Each is a name, or the end of a dotted path. */
         ignoredFields: z.array(z.string().min(1)).optional(),
+        /** The keys that are selected in another comparison, which must stay open until this one is done. If it is closed, there are none. */
+        inherits: z.object({ id, selection }).strict().optional(),
       })
       .strict(),
     output: gives<CompareProgress>(),

@@ -88,6 +88,25 @@ describe('a comparison', () => {
       ...more,
     });
 
+  it('inherits only the keys that were selected in the previous comparison', async () => {
+    for (const name of ['api/a', 'api/b', 'host', 'other']) await one.put(`/kept/${name}`, 'v');
+    for (const etcd of [one, two]) await etcd.put('/kept/api/equal', 'v');
+    const sides = { left: side(ids.one, '/kept/'), right: side(ids.two, '/kept/') };
+    const { id } = await compare(sides);
+    const earlier = [{ ...selection, filter: { ...filter, words: ['host'] } }];
+    const folders = [{ name: bytes('api/'), isOn: true }];
+    const ticked = { ...selection, earlier, isAll: null, folders };
+    for (const name of ['api/danger', 'zz/host']) await one.put(`/kept/${name}`, 'v');
+    await one.delete('/kept/api/equal');
+    const next = await compare({ ...sides, inherits: { id, selection: ticked } });
+    const inherited = { ...selection, filter: { ...filter, onlyInherited: true } };
+    const input = { id: next.id, selection: inherited, limit: 10 };
+    const named = Object.values(await client.call('compare.preview', input)).flatMap(
+      ({ sample }) => sample,
+    );
+    expect(named.map(({ name }) => text(name))).toEqual(['api/a', 'api/b', 'host']);
+  });
+
   it('compares two revisions on a distant cluster, with large values after small ones', async () => {
     expectToCross('compare: large values', 'reads: distant cluster');
     const distance = vi.spyOn(EtcdConnection.prototype, 'roundTripMs', 'get').mockReturnValue(50);

@@ -25,6 +25,7 @@ import { compareMessage } from '#messages/compare.ts';
 import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
+import { nameOf } from '../keys/key-lookup.ts';
 import { UsableLeases } from '../keys/usable-leases.ts';
 import { failure } from '../shared/errors.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
@@ -73,11 +74,15 @@ export class Comparison {
   }
 
   /** Throws Compacted, InvalidArgument for a future revision, and connection errors. */
-  async run(report: (progress: CompareProgress) => void): Promise<void> {
+  async run(
+    report: (progress: CompareProgress) => void,
+    inherited?: Promise<ReadonlySet<string>>,
+  ): Promise<void> {
+    const names = await inherited;
     const isCurrent = this.sides.left.revision === 0 && this.sides.right.revision === 0;
     for (let restarts = 0; ; restarts++) {
       try {
-        return await this.#scan(report);
+        return await this.#scan(report, names);
       } catch (error) {
         const isCompacted = error instanceof CodedError && error.code === 'Compacted';
         if (!isCompacted || !isCurrent || restarts === MAX_RESTARTS) throw error;
@@ -145,6 +150,14 @@ export class Comparison {
       this.#leaseOf(difference, side).needsConsent;
     const { differences } = this.#finished;
     return differences.preview(selection, limit, either, to, skipsTerminating, needsConsent);
+  }
+
+  async selectedNames(selection: CompareSelection): Promise<Set<string>> {
+    const names = new Set<string>();
+    for await (const block of this.#finished.differences.selected(selection, this.#closed.signal)) {
+      for (const { name } of block) names.add(nameOf(name));
+    }
+    return names;
   }
 
   /** Returns the revision at which a side was read. Throws FailedPrecondition if its cluster was replaced since. */
@@ -225,7 +238,10 @@ export class Comparison {
     return this.#result;
   }
 
-  async #scan(report: (progress: CompareProgress) => void): Promise<void> {
+  async #scan(
+    report: (progress: CompareProgress) => void,
+    inherited?: ReadonlySet<string>,
+  ): Promise<void> {
     const { signal } = this.#closed;
     const { left, right } = this.sides;
     const positions = await locateSides((side) =>
@@ -260,7 +276,7 @@ export class Comparison {
       const scanned = isUnchanged ? [] : scanDifferences(plan, signal);
       const batches = withoutIgnored(scanned, plan.ignoredFields ?? []);
       for await (const { differences: found, ...soFar } of batches) {
-        await differences.add(found);
+        await differences.add(found, inherited);
         if (past !== undefined) {
           const unleased = found.filter((one) => !one[otherSide(past)]?.lease);
           await leases?.read(unleased.map((one) => one[past]?.lease ?? 0n));

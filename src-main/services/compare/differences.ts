@@ -14,6 +14,7 @@ import type {
   SideName,
 } from '#contract/compare/compare.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
+import { nameOf } from '../keys/key-lookup.ts';
 import { Spool } from '../shared/spool.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import { type Difference, kindOf } from './merge.ts';
@@ -34,6 +35,8 @@ export interface StoredVersion {
 
 export interface StoredDifference extends Difference<StoredVersion> {
   index: number;
+  /** The key was selected in the comparison that this one replaces. */
+  isInherited?: true;
 }
 
 export type ListedDifference = StoredDifference & Pick<CompareEntry, 'isSelected'>;
@@ -61,7 +64,10 @@ export class Differences {
     return new Differences(await SpooledList.open(BLOCK_ITEMS), await Spool.open(), sides);
   }
 
-  async add(differences: readonly Difference<KeyValue>[]): Promise<void> {
+  async add(
+    differences: readonly Difference<KeyValue>[],
+    inherited?: ReadonlySet<string>,
+  ): Promise<void> {
     const values: Buffer[] = [];
     const store = ({ value, modRevision, lease }: KeyValue): StoredVersion => {
       const at = this.#valueBytes;
@@ -75,6 +81,7 @@ export class Differences {
       name: Buffer.from(name),
       left: left && store(left),
       right: right && store(right),
+      ...(inherited?.has(nameOf(name)) && { isInherited: true as const }),
     }));
     await Promise.all([this.#values.write(Buffer.concat(values)), this.#list.add(stored)]);
   }
@@ -133,6 +140,7 @@ export class Differences {
     text,
     words = [],
     decodesKeys,
+    onlyInherited,
   }: CompareFilter): Promise<BlockFilter<StoredDifference>> {
     const { left, right } = this.#sides;
     const byKey = await left.values.createFilter({ words: text.split(/\s+/).filter(Boolean) });
@@ -143,7 +151,7 @@ export class Differences {
     return async (block) => {
       const passed: StoredDifference[] = [];
       for (const one of block) {
-        if (!kinds.includes(kindOf(one))) continue;
+        if (!kinds.includes(kindOf(one)) || (onlyInherited && !one.isInherited)) continue;
         if (!byKey.isOff && !byKey.testKey(this.keyOf('left', one.name))) continue;
         if (words.length === 0 || (await this.#hasWords(one, filters))) passed.push(one);
       }

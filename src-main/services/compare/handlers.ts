@@ -68,10 +68,13 @@ export function compareHandlers(
     streams: {
       'compare.run': {
         mode: 'latest',
-        open: ({ left, right, ...extent }, sink) => {
+        open: ({ left, right, inherits, ...extent }, sink) => {
           const started = new Comparison({ left: sideOf(left), right: sideOf(right) }, extent);
+          const inherited = inherits && open.get(inherits.id)?.selectedNames(inherits.selection);
           open.set(started.id, started);
-          started.run((progress) => sink.push(progress)).catch((error: unknown) => sink.end(error));
+          started
+            .run((progress) => sink.push(progress), inherited)
+            .catch((error: unknown) => sink.end(error));
           return {
             dispose: () => {
               open.delete(started.id);

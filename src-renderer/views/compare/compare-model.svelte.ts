@@ -18,6 +18,8 @@ export class CompareModel {
   ignoredFields = $state.raw<string[]>([]);
   /** The comparison that will replace a kept result. */
   #update = $state.raw<CompareResult | null>(null);
+  /** The replaced result whose selected keys the next one inherits. It stays open until that one is done. */
+  #origin: CompareResult | null = null;
   readonly #client: ContractClient;
   #request: CompareRequest | null = null;
   #identity = '';
@@ -61,13 +63,23 @@ export class CompareModel {
 
   /** Compares again, and keeps the filter and the selection. */
   refresh(): void {
-    this.dispose();
+    this.#putAside();
     this.isCancelled = false;
     if (!this.#request?.isReady) return;
     const { left, right, isKey, within } = this.#request;
     const { ignoredFields } = this;
     const sides = { left: sideOf(left), right: sideOf(right), isKey, within: parseScope(within) };
-    this.result = new CompareResult(this.#client, { ...sides, ignoredFields }, this.#list);
+    const origin = this.#origin;
+    const inherits = origin ? { id: origin.id, selection: origin.selection } : undefined;
+    const result = new CompareResult(
+      this.#client,
+      { ...sides, ignoredFields, inherits },
+      this.#list,
+      () => {
+        if (this.result === result && result.isDone) this.#closeOrigin();
+      },
+    );
+    this.result = result;
   }
 
   ignore(field: string): void {
@@ -75,16 +87,13 @@ export class CompareModel {
     this.refresh();
   }
 
-  /** Clears the selection, because a selected folder would gain the keys that are listed again. */
   stopIgnoring(field: string): void {
     this.ignoredFields = this.ignoredFields.filter((one) => one !== field);
-    this.dispose();
-    this.#list = { ...this.#list, marks: new Marks() };
     this.refresh();
   }
 
   cancel(): void {
-    this.dispose();
+    this.#putAside();
     this.isCancelled = true;
   }
 
@@ -94,33 +103,53 @@ export class CompareModel {
     const { result } = this;
     const isSmall = result?.isDone === true && result.total <= MAX_KEPT_DIFFERENCES;
     if (isSmall || result?.isInUse) this.isKept = true;
-    else this.dispose();
+    else this.#putAside();
   }
 
   #startUpdate(kept: CompareResult): void {
     this.cancelUpdate();
-    const update = new CompareResult(this.#client, kept.sides, kept, () => {
-      if (this.#update !== update) return;
-      if (kept.isInUse) return this.cancelUpdate();
-      this.#update = null;
-      update.setFilter(kept);
-      // The list stays mounted, and keeps recording its position in this object.
-      update.scroll = kept.scroll;
-      kept.dispose();
-      this.result = update;
-      this.isKept = false;
-    });
+    const update = new CompareResult(
+      this.#client,
+      { ...kept.sides, inherits: undefined },
+      kept,
+      () => {
+        if (this.#update !== update) return;
+        if (kept.isInUse) return this.cancelUpdate();
+        this.#update = null;
+        update.setFilter(kept);
+        // The list stays mounted, and keeps recording its position in this object.
+        update.scroll = kept.scroll;
+        kept.dispose();
+        this.result = update;
+        this.isKept = false;
+      },
+    );
     this.#update = update;
   }
 
   dispose(): void {
+    this.#putAside();
+    this.#closeOrigin();
+  }
+
+  /** Removes the result, and keeps its filter and its selected keys for the next one. */
+  #putAside(): void {
     this.cancelUpdate();
-    if (this.result === null) return;
-    const { only, text, marks } = this.result;
-    this.#list = { only, text, marks };
-    this.result.dispose();
+    const { result } = this;
+    if (result === null) return;
+    const { only, text, marks } = result;
+    this.#list = { only, text, marks: marks.hasRules ? marks.inherited() : marks };
+    if (marks.hasRules && result.progress?.isDone) {
+      this.#closeOrigin();
+      this.#origin = result;
+    } else result.dispose();
     this.result = null;
     this.isKept = false;
+  }
+
+  #closeOrigin(): void {
+    this.#origin?.dispose();
+    this.#origin = null;
   }
 }
 

@@ -33,6 +33,7 @@ export type Sides = Record<SideName, CompareSide> & {
   isKey: boolean;
   within?: BulkScope | undefined;
   ignoredFields?: string[];
+  inherits?: { id: string; selection: CompareSelection } | undefined;
 };
 /** The user's filter and selection, which a new comparison of the same sides takes over. */
 export type ListState = Pick<CompareResult, 'only' | 'text' | 'marks'>;

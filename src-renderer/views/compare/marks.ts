@@ -5,7 +5,12 @@ import type {
   CompareSelection,
   SelectionStep,
 } from '#contract/compare/compare.ts';
-import { folderOf, MAX_COMPARE_MARKS, MAX_SELECTION_STEPS } from '#contract/compare/kinds.ts';
+import {
+  COMPARE_KINDS,
+  folderOf,
+  MAX_COMPARE_MARKS,
+  MAX_SELECTION_STEPS,
+} from '#contract/compare/kinds.ts';
 
 type Entry = Pick<CompareEntry, 'name' | 'isSelected'>;
 type Mark = SelectionStep['keys'][number];
@@ -14,6 +19,8 @@ type Extent = 'all' | 'some' | 'none';
 interface MarkState {
   /** What was selected under other filters. The rows of the list report its result. */
   earlier: SelectionStep[];
+  /** One of the earlier steps selected an entire list. */
+  hadAll: boolean;
   /** The state of all listed keys. Null leaves them as `earlier` has them. */
   isAll: boolean | null;
   /** The folders whose keys override `isAll`, by their name in hex. */
@@ -22,7 +29,20 @@ interface MarkState {
   keys: ReadonlyMap<string, Mark & { folder: string }>;
 }
 
-const NOTHING: MarkState = { earlier: [], isAll: null, folders: new Map(), keys: new Map() };
+const NOTHING: MarkState = {
+  earlier: [],
+  hadAll: false,
+  isAll: null,
+  folders: new Map(),
+  keys: new Map(),
+};
+
+const INHERITED: SelectionStep = {
+  filter: { kinds: [...COMPARE_KINDS], text: '', onlyInherited: true },
+  isAll: true,
+  folders: [],
+  keys: [],
+};
 
 /**
  * An immutable selection of differences. It stores only exceptions, so "all but three" of a million is small. A change
@@ -45,7 +65,15 @@ export class Marks {
 
   /** Whether the user has chosen keys or folders, as opposed to none or to an entire list. */
   get isPicked(): boolean {
-    return !this.isEmpty && ![...this.earlier, this.#state].some(({ isAll }) => isAll);
+    return !this.isEmpty && !this.#hasAll;
+  }
+
+  /** Whether it selects by a list or a folder, which would match further keys in another comparison. */
+  get hasRules(): boolean {
+    const { isAll, folders } = this.#state;
+    return [...this.earlier, { isAll, folders: [...folders.values()] }].some(
+      (step) => step.isAll || step.folders.some(({ isOn }) => isOn),
+    );
   }
 
   /** Whether the selection exceeds a limit of the contract, or would after the next change of the filter. */
@@ -78,7 +106,7 @@ export class Marks {
   }
 
   withAll(isAll: boolean): Marks {
-    return new Marks({ earlier: this.earlier, isAll });
+    return new Marks({ earlier: this.earlier, hadAll: this.#state.hadAll, isAll });
   }
 
   withKeys(entries: readonly Entry[], isOn: boolean): Marks {
@@ -105,13 +133,22 @@ export class Marks {
     if (this.isEmpty) return new Marks();
     if (this.#state.isAll === null && !this.#hasExceptions) return this;
     const { earlier: _, ...step } = this.selection(filter);
-    return new Marks({ earlier: [...this.earlier, step] });
+    return new Marks({ earlier: [...this.earlier, step], hadAll: this.#hasAll });
+  }
+
+  /** Returns the same selection for a comparison that inherits its keys. */
+  inherited(): Marks {
+    return new Marks({ earlier: [INHERITED], hadAll: this.#hasAll });
   }
 
   selection(filter: CompareFilter): CompareSelection {
     const { earlier, isAll, folders, keys } = this.#state;
     const named = [...keys.values()].map(({ name, isOn }) => ({ name, isOn }));
     return { earlier, filter, isAll, folders: [...folders.values()], keys: named };
+  }
+
+  get #hasAll(): boolean {
+    return this.#state.hadAll || this.#state.isAll === true;
   }
 
   get #hasExceptions(): boolean {

@@ -138,10 +138,11 @@ test('a selection in Compare survives other tabs and filters, and only it is app
   await rows.last().getByText('Different').click();
   await screenshots(page, 'compare-hidden-selection');
   await rows.last().getByRole('checkbox').uncheck();
-  // A new difference moves the others down, and is not selected.
+  // New differences move the others down, and are not selected, even if they match the earlier filter.
+  await client.put(`${from}billing/timeout-ms`, 'staged');
   await client.put(`${from}cart/log-level`, 'staged');
   await page.getByTestId('compare-refresh').click();
-  await expect(page.getByTestId('compare-say')).toContainText('6 keys differ');
+  await expect(page.getByTestId('compare-say')).toContainText('7 keys differ');
   await filter.fill('no such key');
   await expect(bar).toHaveText('2 selected, including 2 hidden by the tab or filter');
 

@@ -61,6 +61,7 @@ export async function inProcess(checkout: string, args: string[], shell: Shell):
         stderr += text;
       },
       write: async (data) => parts.push(Buffer.from(data)) > 0,
+      isPipe: () => true,
     })
     .finally(() => enter(before));
   return { code, stdout: Buffer.concat(parts).toString(), stderr };

@@ -12,7 +12,7 @@ const TYPE_ONLY = [
 /** `raftdeck nodes` prints the status immediately, so these fields may not have settled yet. */
 const WHILE_STARTING = /^(health|leader|upCount|term|revision|role|version|error|examined)$/;
 /** The commands that print a diagnosis. */
-const DIAGNOSES = /^raftdeck (doctor|status|clusters|nodes) /;
+const DIAGNOSES = /^(\w+=\S+ )*raftdeck (doctor|status|clusters|nodes) /;
 /** The checks that can run depend on the number of samples, and the texts of findings, steps and notes are for people. */
 const IN_DIAGNOSIS = /^(checks|skipped|title|summary|consequence|advice|text|warning|notes)$/;
 /** Rates are null until the cluster has been observed for some time, and an old etcd stores no version. */
@@ -22,10 +22,14 @@ const ID = /^[0-9a-f]{11,20}$/;
 
 export function withoutVolatile<T extends Outcome>(line: string, outcome: T): T {
   const mayBeStarting = line.startsWith('raftdeck nodes ');
+  // The errors and warnings of a backup are for people.
+  const isBackup = line.startsWith('raftdeck backup ');
   const text = JSON.stringify(outcome, (name, value) => {
     if (MAY_BE_NULL.test(name) || (mayBeStarting && WHILE_STARTING.test(name))) return '<any>';
     if (value === null || (typeof value === 'string' && /^<\w+>$/.test(value))) return value;
     if (DIAGNOSES.test(line) && IN_DIAGNOSIS.test(name)) return `<${typeof value}>`;
+    if (isBackup && name === 'message') return '<string>';
+    if (isBackup && name === 'warnings') return value.map(() => '<string>');
     if (TYPE_ONLY.some((names) => names.test(name))) return `<${typeof value}>`;
     if (typeof value === 'string' && value.startsWith('# Kubernetes objects')) {
       return value.replace(/^(#.*)?\n/gm, '');

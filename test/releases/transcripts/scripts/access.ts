@@ -129,6 +129,21 @@ export const ACCESS: Record<string, Script> = {
       ETCDCTL_CACERT=ca.pem raftdeck clusters snapshot dev dev.db
       raftdeck keys get /a --endpoints $URL0 --cacert ca.pem --data-dir .other`,
   },
+  'default-cluster': {
+    steps: `${DEV}
+      put /a 1
+      raftdeck clusters create other --nodes 1 --base-port $PORT2
+      raftdeck keys get /a
+      raftdeck status --json
+      RAFTDECK_CLUSTER=dev raftdeck status --json
+      RAFTDECK_CLUSTER=dev raftdeck keys get /a
+      RAFTDECK_CLUSTER=dev raftdeck keys get /a --cluster other
+      RAFTDECK_CLUSTER=dev ETCDCTL_ENDPOINTS=$URL0 raftdeck keys get /a
+      RAFTDECK_CLUSTER=dev ETCDCTL_ENDPOINTS=$URL2 raftdeck keys get /a
+      RAFTDECK_CLUSTER=missing raftdeck keys get /a
+      raftdeck clusters stop other
+      raftdeck clusters status other`,
+  },
   'access-changes': {
     steps: `${SECURED_NODE}
       raftdeck connections add twin --endpoints $URL8 --no-test --data-dir .other

@@ -21,16 +21,13 @@ export const CHANGES: Record<string, Script> = {
       raftdeck keys changes /app/ --cluster dev --json
       raftdeck keys changes --rev 2..5 --rev 7 --limit 3 --replay --skip-forbidden --json
       raftdeck keys changes --prefix /app/ --deleted --search tea --escapes --write-out json
-      changed in stdout.0.counts stdout.0.keys stdout.0.summary: --search chooses only the matching keys of a transaction
       raftdeck keys changes --since 10m --json
       raftdeck keys changes --rev 6 --per-key
       raftdeck keys revert 6 --prefix /app/ --dry-run --json
       raftdeck keys revert 6 --prefix /app/
       raftdeck keys revert 2.. --since 10m --yes
       raftdeck keys revert 5..6 --deleted --search tea --replay --include-leased --skip-forbidden --yes --cluster dev --json
-      changed in code keys stdout.0.changed stdout.0.skipped stdout.0.skippedKeys: --search reverts only the matching keys of a transaction
       raftdeck keys revert - --yes --write-out json < revisions
-      changed in keys stdout.0.changed: revision 8 is the previous revert, which now writes one key
       raftdeck keys revert 6 --overwrite /app/c --prefix /app/c --escapes --yes --confirm dev --json`,
   },
 };

@@ -25,6 +25,7 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck clusters status dev ${COMMON}
       raftdeck clusters status missing
       raftdeck status --cluster dev --json
+      raftdeck status dev --all-members --dial-timeout 30s --json
       raftdeck members list --cluster dev --json
       raftdeck clusters snapshot dev dev.db --node n1 ${COMMON}
       raftdeck clusters snapshot dev dev.db
@@ -108,6 +109,7 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck clusters recover --node n1 --yes ${BY_FLAG}
       raftdeck up --nodes 1 --base-port $PORT2 --data-dir .up --write-out json &
       stop
+      raftdeck options
       raftdeck completion bash`,
   },
   'client-host': {
@@ -134,6 +136,7 @@ export const CLUSTERS: Record<string, Script> = {
       raftdeck members add --cluster dev
       raftdeck members promote n2 --cluster dev --json
       raftdeck members move-leader n2 --cluster dev --json
+      raftdeck members remove n1 --cluster dev
       raftdeck members remove n1 --cluster dev --yes --force --json`,
   },
   'member-dir': {

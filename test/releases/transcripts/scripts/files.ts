@@ -1,6 +1,6 @@
 /** Import, export and empty input. */
 import { each, type Script } from '../script.ts';
-import { DEV } from './common.ts';
+import { DEV, post } from './common.ts';
 
 const json = JSON.stringify;
 const dump = (value?: string): string =>
@@ -49,11 +49,9 @@ export const FILES: Record<string, Script> = {
       raftdeck keys import --cluster dev --json < jsonl
       raftdeck keys export /a /b --output out.jsonl --json
       raftdeck keys export /a /b --output out.yaml --json
-      changed in files: a YAML export has no revision fields
       raftdeck keys export /a /b --output out.csv --json
       raftdeck keys export --prefix /env: --format env --cluster dev
       raftdeck keys export --start /a --end /b --format yaml
-      changed in stdout: a YAML export has no revision fields
       raftdeck keys export --all --rev 3
       raftdeck keys export -o out.csv
       raftdeck keys export /a /b -o out.json
@@ -68,6 +66,30 @@ export const FILES: Record<string, Script> = {
       raftdeck keys import unclear
       raftdeck keys import unclear --format properties --json
       raftdeck keys import missing`,
+  },
+  'prefix-in-git': {
+    files: { 'settings.yaml': 'db:\n  host: one\n', 'other.csv': 'key,value\n/other/a,1\n' },
+    steps: `${DEV}
+      put /app/a 1
+      put /app/b 2
+      ${post('lease/grant', { ID: 90, TTL: 9_000 })}
+      raftdeck keys export --prefix /app/ -o app.yaml
+      raftdeck keys diff /app/ --file app.yaml
+      put /app/a changed
+      put /app/extra 3
+      put /app/kept 4
+      raftdeck keys put /app/lock me --lease 5a
+      raftdeck keys diff /app/ --file app.yaml
+      raftdeck keys diff /app/ --file - --format yaml --encoding utf-8 --json < app.yaml
+      raftdeck keys diff /app/ --file missing.yaml
+      raftdeck keys import app.yaml --delete --prefix /app/ --dry-run --json
+      raftdeck keys import app.yaml --delete --prefix /app/
+      raftdeck keys import other.csv --delete --prefix /app/ --yes
+      raftdeck keys import app.yaml --delete --prefix /app/ --except /app/kept --yes --json
+      let ID 0.id
+      raftdeck keys undo $ID --json
+      raftdeck keys import settings.yaml --to /app/ --delete -y --json
+      raftdeck keys diff --file settings.yaml --to /app/`,
   },
   'doubtful-input': {
     files: { ...DOUBTFUL, empty: '', binary: json([{ key: 'bin', flags: 1, value: 'AP8=' }]) },

@@ -15,6 +15,12 @@ import { execFileSync } from 'node:child_process';
 execFileSync('tar', ['-czf', '.both.tar.gz', 'old.db', 'new.db']);
 `;
 
+const REMOVE_BACKUPS = `
+import { rmSync } from 'node:fs';
+
+rmSync('.backups', { recursive: true });
+`;
+
 export const KEYS: Record<string, Script> = {
   keys: {
     isInGate: true,
@@ -42,7 +48,6 @@ export const KEYS: Record<string, Script> = {
       raftdeck keys copy /piped --to /copy/a --json
       raftdeck keys copy --start /app/a --end /app/b --from /app/a --to /copy/b --overwrite --json
       raftdeck keys copy --all --to /all --dry-run --json
-      changed in stdout.0.changes stdout.0.permanent stdout.0.sample: a copy leaves out keys that have a lease
       raftdeck keys move --prefix /copy/ --to /moved/ --json --cluster dev
       raftdeck keys move --start /moved/a --end /moved/b --from /moved/a --to /piped --overwrite --json
       raftdeck keys move --all --to /all --dry-run --json
@@ -64,8 +69,7 @@ export const KEYS: Record<string, Script> = {
       raftdeck keys cancel --json --cluster dev
       raftdeck keys forget b1 --json --cluster dev
       raftdeck keys operations --json --cluster dev
-      raftdeck keys copy --from '' --to /x
-      changed in keys: a copy leaves out keys that have a lease`,
+      raftdeck keys copy --from '' --to /x`,
   },
   'folders-and-copies': {
     files: {
@@ -80,7 +84,6 @@ export const KEYS: Record<string, Script> = {
       raftdeck keys put /app/ttl soon --ttl 9000 --json
       raftdeck keys copy --prefix /app/ --to /old/ --rev 4 --skip-leased --to-cluster dev --json
       raftdeck keys copy --prefix /app/ --to /saved/ --snapshot dev.db --to-cluster dev --json
-      changed in keys stdout.0.changed: a copy leaves out keys that have a lease
       raftdeck keys copy /app/a --to /ephemeral --include-ephemeral --json
       raftdeck keys diff /app/ --to /old/ --cluster dev
       raftdeck keys diff /app/ --rev 2 --to-rev 5 --skip-leased --json
@@ -90,11 +93,8 @@ export const KEYS: Record<string, Script> = {
       raftdeck keys resume b1 --cluster dev
       raftdeck keys forget b1 --json --cluster dev
       raftdeck keys operations --edits --json
-      changed in stdout.2.changed: the copy from the snapshot has left out a key
       raftdeck backup --cluster dev --to backups --json
-      changed in stdout.0.keys: the copy from the snapshot has left out a key
-      raftdeck backup --cluster dev --to backups --keep 1 --timeout 600 --json
-      changed in stdout.0.keys: the copy from the snapshot has left out a key`,
+      raftdeck backup --cluster dev --to backups --keep 1 --timeout 600 --json`,
   },
   'watches-and-backups': {
     steps: `${DEV}${FILL}
@@ -120,6 +120,8 @@ export const KEYS: Record<string, Script> = {
       raftdeck backup --cluster dev --to backups --every 24 --check-history --json
       raftdeck backup --cluster dev --to backups --every 24 --json
       raftdeck backup --cluster dev --to backups --keep 1 --accept-new-history --json
+      raftdeck keys watch --prefix /app/menü/ --resume .position --json
+      raftdeck storage reclaim --keep-revisions 1 --force --cluster dev
       raftdeck storage reclaim --keep-revisions 1 --yes --force --json --cluster dev
       raftdeck keys get /app/a --rev 2`,
   },
@@ -158,6 +160,39 @@ export const KEYS: Record<string, Script> = {
         ['list', 'get /app/a', 'search tea --values', 'history /app/a', 'export', 'usage'],
         (command) => `raftdeck keys ${command} --snapshot dev.db --json`,
       )}
-      raftdeck keys list --snapshot ca.pem`,
+      raftdeck keys list --snapshot ca.pem
+      put /app/a three
+      raftdeck clusters snapshot dev new.db
+      raftdeck keys diff /app/ --snapshot dev.db --to-snapshot new.db --json
+      raftdeck keys diff --snapshot new.db --to-snapshot new.db`,
+  },
+  'leased-keys': {
+    files: {
+      'locks.jsonl':
+        '{"key":"/live","value":"1","lease":"5a"}\n{"key":"/dead","value":"2","lease":"7"}\n',
+    },
+    steps: `${DEV}${FILL}
+      raftdeck keys copy /app/b --to /lock --json
+      raftdeck keys copy /app/b --to /lock --include-leased --json
+      raftdeck keys copy /app/a --to /app/b --overwrite --json
+      raftdeck keys import locks.jsonl --json
+      raftdeck keys import locks.jsonl --include-leased --json
+      ${each(['yaml', 'csv'], (format) => `raftdeck keys export /app/b --format ${format}`)}
+      raftdeck keys delete --prefix /live --yes --json
+      let ID 0.id
+      ${post('lease/revoke', { ID: 90 })}
+      raftdeck keys undo $ID --include-leased --json
+      raftdeck keys restore /app/b
+      raftdeck keys restore /app/b --include-leased --json`,
+  },
+  'backups-after-a-loss': {
+    files: { 'remove.mjs': REMOVE_BACKUPS },
+    steps: `${DEV}${FILL}
+      raftdeck backup --cluster dev --to .backups --keep 1 --json
+      raftdeck keys delete --prefix /app/ --yes
+      raftdeck backup --cluster dev --to .backups --keep 1 --json
+      raftdeck backup --cluster dev --to .backups --keep 1 --accept-new-history --json
+      node remove.mjs
+      raftdeck backup --cluster dev --to .backups --keep 1 --json`,
   },
 };

@@ -29,11 +29,9 @@ export const SETUP: Record<string, Script> = {
       raftdeck clusters set dev --node-flag name=other
       raftdeck clusters reset dev
       raftdeck clusters reset dev --yes ${COMMON}
-      changed in stdout.0.revision: a reset raises the revision
       raftdeck keys get name --json
       raftdeck keys export
       raftdeck clusters reset --cluster dev --empty --yes --write-out json
-      changed in stdout.0.revision: a reset raises the revision
       raftdeck keys export
       node pack.mjs
       raftdeck clusters reset dev --seed .dev.tar.gz --entry dev.db --yes
@@ -52,7 +50,9 @@ export const SETUP: Record<string, Script> = {
       observe
       raftdeck clusters reset dev --raise-revision --yes ${COMMON}
       raftdeck keys get name --json
-      raftdeck keys get /a`,
+      raftdeck keys get /a
+      raftdeck clusters reset dev --no-raise-revision --yes ${COMMON}
+      raftdeck keys get name --json`,
   },
   temporary: {
     files: { seed: 'name=ä\n' },

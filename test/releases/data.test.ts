@@ -19,11 +19,13 @@ import { ownOrigin } from '#base/fs/liveness.ts';
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { AuthService } from '#proto/etcd/auth.ts';
 import { hasOpenssl } from '#remote/testing/certificates.ts';
+import { SeriesRecord } from '#services/backups/series-record.ts';
 import { ROOT } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 import { unpack, withPaths } from './data-folder.ts';
 import { backupCommand, backupFolder, readLaterData } from './later-data.ts';
-import { LOSSY_KEYS, lossyFlags, readLossyKeys, startLossyCluster } from './lossy-data.ts';
+import { lossyClusterId, readLossyKeys, startLossyCluster } from './lossy-cluster.ts';
+import { LOSSY_KEYS, lossyFlags } from './lossy-data.ts';
 import { movedCommand, peerPortsOf, SERVED_REVISION } from './moved-data.ts';
 import { distantFlags, OVERLAPPED, readKeptFolder } from './overlap-data.ts';
 import { AppProgram, command, type Reply, startCommand, startUp } from './program.ts';
@@ -57,6 +59,13 @@ import {
   STAGED_PORTS,
   stagedClusterDir,
 } from './staged-data.ts';
+import {
+  folderOf,
+  readFolder,
+  readOperationIds,
+  UNFINISHED,
+  unfinishedDataDir,
+} from './unfinished-data.ts';
 
 /** `--raise-revision` adds at least this much. */
 const RAISE = 1_000_000;
@@ -219,11 +228,41 @@ function describeData(release: string): void {
       // One transaction copies 64 keys, because each takes two conditions.
       expect(keys).toEqual(Object.keys(numberedKeys('/consumed/', LOSSY_KEYS)).slice(64));
     });
+
+    describe.runIf(Number(release) >= 13)('and those of killed operations', () => {
+      let other: AppProgram;
+      beforeAll(async () => {
+        other = await AppProgram.start(ROOT, unfinishedDataDir(home));
+        return () => other.stop();
+      });
+      const finish = async (stream: string, folder: string) => {
+        const id = readOperationIds(home)[folder];
+        const progress = await other.follow(stream, { clusterId: await lossyClusterId(other), id });
+        expect(progress.at(-1)).toMatchObject({ ended: 'done', conflicts: 0 });
+        return readFolder(folder);
+      };
+
+      it.each(UNFINISHED)('resumes $name', async ({ name, after }) => {
+        expect(await finish('keys.resume', folderOf(name, 'resume'))).toEqual(after);
+      });
+
+      it.each(UNFINISHED)('undoes $name', async ({ name, before }) => {
+        expect(await finish('keys.bulkUndo', folderOf(name, 'undo'))).toEqual(before);
+      });
+    });
   });
 
   describe.each(then.later === undefined ? [] : [then.later])('backups and schemas', (later) => {
     it('are read as before', async () => {
       expect(await readLaterData(app)).toMatchObject(later);
+    });
+
+    it.runIf(Number(release) >= 13)('have their number of keys recorded', async () => {
+      const name = basename(later.backups.last.file);
+      const series = join(backupFolder(home), name.replace(/-\d{8}T.*/, ''));
+      const record = await SeriesRecord.read(join(home, 'app'), series);
+      // No file has this path, so the number cannot come from the backup.
+      expect(await record.countPermanentKeys(join(home, name))).toBe(8);
     });
 
     it('count older backups towards --keep', async () => {

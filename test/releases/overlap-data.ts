@@ -2,9 +2,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import { SlowLink } from '#remote/testing/slow-link.ts';
+import { programPath } from '../support/programs/find.ts';
 import { type AppProgram, command, type Reply } from './program.ts';
 import { asJson, SECURED, tlsFlags } from './secured.ts';
 import { storedRequest } from './stored.ts';
@@ -61,7 +62,8 @@ export async function writeOverlappedJournals(checkout: string, home: string): P
 export function writeKeptFolder(checkout: string, home: string): void {
   const TMPDIR = join(home, 'temporary');
   mkdirSync(TMPDIR);
-  const env = { ...process.env, TMPDIR, PATH: `${join(checkout, 'bin')}:${process.env.PATH}` };
+  const folders = [join(checkout, 'bin'), dirname(programPath('etcdctl')), process.env.PATH];
+  const env = { ...process.env, TMPDIR, PATH: folders.join(':') };
   const args = ['run', '--keep-on-failure', '--', 'sh', '-c', FAILING_TEST];
   spawnSync('raftdeck', args, { env });
   const folder = readdirSync(TMPDIR, { recursive: true, encoding: 'utf8' }).find((file) =>

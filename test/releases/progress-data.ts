@@ -1,4 +1,5 @@
 /** Writes and reads the data that the fourth release added: the workspace, backup origins and the position of a watch. */
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type AppProgram, command, type Reply, startCommand } from './program.ts';
 import { until } from './queries.ts';
@@ -21,10 +22,13 @@ export function queueBackupCommand(home: string): string[] {
   return ['backup', '--to', queueBackupFolder(home), '--keep', '2', ...where];
 }
 
+function positionFile(home: string): string {
+  return join(home, 'files', 'watch.position');
+}
+
 export function watchCommand(home: string): string[] {
   const where = ['--cluster', 'orders', '--data-dir', join(home, 'app')];
-  const position = join(home, 'files', 'watch.position');
-  return ['keys', 'watch', '--prefix', WATCHED, '--resume', position, ...where];
+  return ['keys', 'watch', '--prefix', WATCHED, '--resume', positionFile(home), ...where];
 }
 
 export async function writeProgressData(
@@ -62,7 +66,13 @@ async function writePosition(checkout: string, app: AppProgram, home: string): P
   const clusterId = 'orders';
   const key = Buffer.from(`${WATCHED}a`);
   const { revision } = await until(() => app.call('keys.put', { clusterId, key, value: key }));
-  const watch = await startCommand(checkout, [...watchCommand(home), '--rev', String(revision)]);
+  const args = [...watchCommand(home), '--rev', String(revision)];
+  const watch = await startCommand(checkout, args, ['--', 'true']);
+  // A signal that reaches the program would keep the position before the creation.
+  await until(async () => {
+    const next = Number.parseInt(await readFile(positionFile(home), 'utf8'), 10);
+    if (!(next > revision)) throw new Error('The watch has not saved its position.');
+  });
   await watch.stop();
   await app.call('keys.delete', { clusterId, keys: [key] });
 }

@@ -6,7 +6,8 @@ import type { Reply } from './program.ts';
 
 /** The settings that write-data.ts changes. The others have their defaults, which may change. */
 export const storedSettings: Reduce = fields(`
-  theme language density startClusters quitClusters closeToTray notifyTrouble confirmStop`);
+  theme language density startClusters quitClusters closeToTray notifyTrouble confirmStop
+  hideValues`);
 
 export const storedCluster: Reduce = fields(`
   id name kind engine product throwAway endpoints nodeCount certificates clientHost setup

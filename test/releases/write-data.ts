@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeLaterData } from './later-data.ts';
+import { startLossyCluster } from './lossy-cluster.ts';
 import { writeLossyJournals } from './lossy-data.ts';
 import { writeMovedData } from './moved-data.ts';
 import { writeKeptFolder } from './overlap-data.ts';
@@ -16,6 +17,7 @@ import { until } from './queries.ts';
 import { PASSPHRASE, PROXY_PORT } from './secured.ts';
 import { writeSetups } from './setup-data.ts';
 import { writeStagedData } from './staged-data.ts';
+import { writeUnfinishedOperations } from './unfinished-data.ts';
 import { writeSecured } from './write-secured.ts';
 
 /** Local nodes keep their ports wherever the data is opened, so these are outside the ranges that tests use. */
@@ -32,7 +34,13 @@ export async function writeData(checkout: string, home: string): Promise<void> {
   const dataDir = join(home, 'app');
   const files = join(home, 'files');
   await mkdir(files, { recursive: true });
-  await writeLossyJournals(checkout, home);
+  const lossy = await startLossyCluster(checkout, home);
+  try {
+    await writeLossyJournals(checkout, home);
+    await writeUnfinishedOperations(checkout, home);
+  } finally {
+    await lossy.stop();
+  }
   await writeSetups(checkout, home);
   await writeStagedData(checkout, home);
   await writeMovedData(checkout, home);
@@ -192,6 +200,7 @@ async function keepAll(app: AppProgram): Promise<void> {
     closeToTray: true,
     notifyTrouble: false,
     confirmStop: false,
+    hideValues: true,
   });
   const [topic, other] = await app.call('storeComparison.topics');
   for (const { id: topicId, rows } of [topic, other]) {

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { systemBundle } from '#base/system-bundle.ts';
 import { makeCertificate } from '#certificates/certificate.ts';
-import { systemBundle } from '#certificates/system-bundle.ts';
 
 /** In its own mount namespace, a process can have another file in place of the system's bundle. */
 const UNSHARE = ['--map-root-user', '--mount'];

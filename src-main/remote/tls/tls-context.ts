@@ -1,7 +1,7 @@
 /** Builds every client TLS context, so that etcd, the Kubernetes API server and proxies are trusted by the same rules. */
 import { readFileSync } from 'node:fs';
 import tls, { type SecureContext, type SecureContextOptions } from 'node:tls';
-import { systemBundle } from '#certificates/system-bundle.ts';
+import { systemBundle } from '#base/system-bundle.ts';
 import { pemBlocks } from './pem.ts';
 
 /** The algorithms that Go servers sign with. The defaults of Electron's BoringSSL lack Ed25519 and P-521. */

@@ -15,15 +15,19 @@ import { explainDenial } from '../keys/denial-hint.ts';
 import { warnBeforeWrites } from '../keys/kubernetes-warning.ts';
 import type { Output } from '../output/output.ts';
 import { completeHint, dataDirFlag, suggest } from '../suggested-command.ts';
-import type { AddressFlags } from './address.ts';
 import { credentialRoute, tlsOf } from './credentials.ts';
 import { reportIdentity } from './identity-notices.ts';
-import type { LoginFlags } from './login.ts';
 import type { OwnConnection, OwnConnectionOptions } from './own-connection.ts';
 import { withPasswordPrompt } from './password-prompt.ts';
 import { type Route, routeArguments } from './route.ts';
 import { separateAccess } from './saved-access.ts';
-import { type AtAddresses, type AtSaved, type InDataFolder, selectCluster } from './selection.ts';
+import {
+  type AtAddresses,
+  type AtSaved,
+  type InDataFolder,
+  type SelectionFlags,
+  selectCluster,
+} from './selection.ts';
 import type { SnapshotFlags } from './snapshot.ts';
 import { type StoreFlags, storeAccess } from './store.ts';
 
@@ -32,16 +36,11 @@ const operationLists = () => import('./operation-lists.ts');
 
 export interface ClusterFlags
   extends OwnConnectionOptions,
-    AddressFlags,
-    LoginFlags,
+    SelectionFlags,
     SnapshotFlags,
     StoreFlags {
-  /** Id or name. */
-  cluster?: string;
   /** A snapshot file to read instead of a cluster. */
   snapshot?: string;
-  /** Reject a `cluster` that is remote. */
-  isLocalOnly?: boolean;
   /** The command only reads a range of keys, so a denial lists what the user can read. */
   isScan?: boolean;
   /** Called with the saved cluster that the flags select, before connecting to it. */

@@ -1,6 +1,5 @@
 import { type Output, UsageError } from '../output/output.ts';
 import { canPrompt, prompt } from '../prompt.ts';
-import type { CredentialFlags } from './credentials.ts';
 
 export class NoPasswordError extends UsageError {
   readonly user: string;
@@ -18,10 +17,11 @@ export class NoPasswordError extends UsageError {
  * As etcdctl does, prompts on a terminal if `attempt` lacks a password, and repeats it with the typed one. The failed
  * attempt has ended by then, so no lock is held and no timeout runs while the user types.
  */
-export async function withPasswordPrompt<
-  Flags extends Pick<CredentialFlags, 'user' | 'password'>,
-  T,
->(flags: Flags, output: Output, attempt: (flags: Flags) => Promise<T>): Promise<T> {
+export async function withPasswordPrompt<Flags extends { user?: string; password?: string }, T>(
+  flags: Flags,
+  output: Output,
+  attempt: (flags: Flags) => Promise<T>,
+): Promise<T> {
   try {
     return await attempt(flags);
   } catch (error) {

@@ -3,12 +3,19 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { ContractClient } from '../../control/client.ts';
 import type { Output } from '../output/output.ts';
-import { type Addresses, addressOf } from './address.ts';
-import type { ClusterFlags } from './cluster.ts';
+import { type Addresses, type AddressFlags, addressOf } from './address.ts';
 import type { Credentials } from './credentials.ts';
 import { defaultCluster } from './default-cluster.ts';
-import { etcdCredentials, savedCredentials } from './login.ts';
+import { etcdCredentials, type LoginFlags, savedCredentials } from './login.ts';
 import { isAnySaved } from './saved-addresses.ts';
+
+export interface SelectionFlags extends AddressFlags, LoginFlags {
+  /** Id or name. */
+  cluster?: string;
+  /** Reject a `cluster` that is remote. */
+  isLocalOnly?: boolean;
+  dataDir?: string;
+}
 
 export interface AtAddresses {
   kind: 'addresses';
@@ -35,7 +42,7 @@ export interface InDataFolder {
  * and NoPasswordError, for which the caller prompts.
  */
 export async function selectCluster(
-  flags: ClusterFlags,
+  flags: SelectionFlags,
   output: Output,
 ): Promise<AtAddresses | InDataFolder> {
   const addresses =
@@ -63,7 +70,7 @@ export async function selectCluster(
 }
 
 async function atAddresses(
-  flags: ClusterFlags,
+  flags: SelectionFlags,
   { endpoints, source }: Addresses,
   protectedAs: ClusterSummary | undefined,
   clusters: readonly ClusterSummary[],

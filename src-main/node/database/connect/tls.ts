@@ -5,7 +5,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import tls from 'node:tls';
 import { errorMessage } from '#base/errors.ts';
-import { systemBundle } from '#certificates/system-bundle.ts';
+import { systemBundle } from '#base/system-bundle.ts';
 import { databaseMessage } from '#messages/database.ts';
 import { Misconfigured } from '../errors.ts';
 import { TLS_FILES, userFile } from './files.ts';

@@ -73,16 +73,13 @@ export async function findNeighbours(
     };
   };
   const [before, after] = await Promise.all([findAt('before', first), findAt('after', last)]);
-  const among: HistoryEntry[] = [];
   const isAlike = (entry: HistoryEntry) => kindOf(entry) === before.kind;
-  const isEnough = (found: readonly HistoryEntry[]) =>
-    [...among, ...withoutHeartbeats(found)].filter(isAlike).length >= MAX_CHANGES_AMONG;
-  for (const part of shared === '' ? [] : splitAtGaps(named, reach)) {
+  const spans = (shared === '' ? [] : splitAtGaps(named, reach)).flatMap((part) => {
     const span = { after: (part.at(-1)?.revision ?? 0) - 1, upTo: part[0].revision };
-    if (span.upTo - span.after === part.length) continue;
-    among.push(...withoutHeartbeats((await read(shared, span, { isEnough })) ?? []));
-    if (isEnough([])) break;
-  }
+    return span.upTo - span.after === part.length ? [] : span;
+  });
+  const readShared = (span: RevisionSpan, limits: ReadLimits) => read(shared, span, limits);
+  const among = await readAmong(source, readShared, spans, isAlike, signal);
   const alike = among.filter(isAlike);
   const isRun = alike.length === 0 && among.length >= MIN_RUN_ENTRIES;
   const sides = { before: before.found, among: isRun ? among : alike, after: after.found };
@@ -93,6 +90,30 @@ export async function findNeighbours(
     neighbours.push({ side, change, count: keysIn(sides[side]) });
   }
   return neighbours;
+}
+
+/** Reads the unselected changes in spans, until MAX_CHANGES_AMONG of them are alike and have not been reverted. */
+async function readAmong(
+  source: PageSource,
+  read: (span: RevisionSpan, limits: ReadLimits) => ReturnType<Reader>,
+  spans: readonly RevisionSpan[],
+  isAlike: (entry: HistoryEntry) => boolean,
+  signal: AbortSignal,
+): Promise<HistoryEntry[]> {
+  let among: HistoryEntry[] = [];
+  const isEnough = (found: readonly HistoryEntry[]) =>
+    [...among, ...withoutHeartbeats(found)].filter(isAlike).length >= MAX_CHANGES_AMONG;
+  for (let { after, upTo } of spans) {
+    while (upTo > after) {
+      const found = (await read({ after, upTo }, { isEnough })) ?? [];
+      among.push(...withoutHeartbeats(found));
+      if (!isEnough([])) break;
+      if (!(await areReverted(source, among.filter(isAlike), signal))) return among;
+      among = [];
+      upTo = (found.at(-1)?.revision ?? 0) - 1;
+    }
+  }
+  return among;
 }
 
 /** Recognises a part that was reverted earlier: all its keys were written since, and the first and last have their previous values. */

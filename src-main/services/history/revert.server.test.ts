@@ -173,7 +173,7 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     },
   );
 
-  it('stops counting the unselected changes among a long selection', inFull, async () => {
+  it('limits the changes among a long selection, and skips reverted ones', inFull, async () => {
     const { scene, etcd } = await open();
     const keys = Array.from({ length: 5 * MAX_CHANGES_AMONG }, (_, i) => `/app/${i}`);
     const written = await mapInParallel(keys, 64, async (key) => ({
@@ -183,11 +183,21 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
     const selection = written.filter(({ revision }) => revision % 2 === 0);
     const revision = Math.max(...selection.map((one) => one.revision));
     const input = { clusterId: scene.clusterId, filter: below(''), revision, selection };
-    const { neighbours } = await scene.client.call('history.otherKeys', input);
-    const among = neighbours?.find(({ side }) => side === 'among');
+    const findAmong = async () =>
+      (await scene.client.call('history.otherKeys', input)).neighbours?.find(
+        ({ side }) => side === 'among',
+      );
+    const among = await findAmong();
     expect(among?.change.revision).toBe(revision - 1);
     expect(among?.count).toBeGreaterThanOrEqual(MAX_CHANGES_AMONG);
     expect(among?.count).toBeLessThan(2 * MAX_CHANGES_AMONG);
+
+    const reverted = written
+      .filter(({ revision }) => revision % 2 === 1)
+      .sort((a, b) => b.revision - a.revision)
+      .slice(0, 1.6 * MAX_CHANGES_AMONG);
+    await mapInParallel(reverted, 64, ({ keys }) => etcd.delete(keys.map(text).join()));
+    expect((await findAmong())?.count).toBeGreaterThanOrEqual(0.8 * MAX_CHANGES_AMONG);
   });
 
   it('attaches a lease that still exists, and skips a key whose lease ends after the preview', async () => {

@@ -23,14 +23,14 @@ describe.runIf(hasEtcd)('the previous backup', () => {
     dir = await tempDir();
   });
 
-  async function backUp(endpoint: string, ...flags: string[]) {
+  const backUp = (endpoint: string, ...flags: string[]) => run(endpoint, '--keep', '1', ...flags);
+
+  async function run(endpoint: string, ...flags: string[]) {
     const folders = ['--to', join(dir, 'to'), '--data-dir', join(dir, 'data')];
     const { code, stdout } = await runInProcess([
       'backup',
       '--endpoints',
       endpoint,
-      '--keep',
-      '1',
       '--json',
       ...folders,
       ...flags,
@@ -94,6 +94,8 @@ describe.runIf(hasEtcd)('the previous backup', () => {
     await rm(join(dir, 'to'), { recursive: true });
     const failure = { code: 1, error: { message: expect.stringContaining('no longer exists') } };
     expect(await backUp(member.address)).toMatchObject(failure);
+    const ofMember = await run(member.address, '--node', member.name);
+    expect(ofMember).toMatchObject(failure);
     expect(await backUp(member.address)).toMatchObject(failure);
     await mkdir(join(dir, 'to'));
     expect(await backUp(member.address)).toMatchObject({ code: 0 });

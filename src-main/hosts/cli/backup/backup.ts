@@ -133,10 +133,11 @@ export async function runBackup(flags: BackupFlags, output: Output): Promise<num
 
 /** Identifies the cluster, whose ID is part of the names of its backups. */
 async function findSeries(
-  { client, clusterId, byAddress = '' }: Target,
+  target: Target,
   savedId: string | undefined,
   { to, every }: BackupFlags,
 ): Promise<Series> {
+  const { client, clusterId } = target;
   let overview = await overviewOfMembers(client, clusterId);
   const wasIdentified = overview.clusterIdHex !== null;
   if (!wasIdentified || every !== undefined) {
@@ -152,11 +153,20 @@ async function findSeries(
       (one) => one.clusterIdHex !== null,
     );
   }
-  const { cluster, clusterIdHex } = overview;
+  const folder = clusterFolder(target, savedId, overview, to);
+  return { folder, members: overview.nodes.map(({ name }) => name) };
+}
+
+/** Returns the series of the cluster's backups in a folder. */
+export function clusterFolder(
+  { byAddress = '' }: Target,
+  savedId: string | undefined,
+  { cluster, clusterIdHex }: { cluster: { name: string }; clusterIdHex: string | null },
+  to: string,
+): BackupFolder {
   const addresses = () => byAddress.split(',').map((url) => parseEndpoint(url).address);
   const label = savedId === undefined ? (addresses().sort()[0] as string) : cluster.name;
-  const folder = new BackupFolder(to, label, `${savedId ?? ''} ${clusterIdHex ?? ''}`);
-  return { folder, members: overview.nodes.map(({ name }) => name) };
+  return new BackupFolder(to, label, `${savedId ?? ''} ${clusterIdHex ?? ''}`);
 }
 
 async function backUp(
@@ -167,7 +177,7 @@ async function backUp(
 ): Promise<Result & { isGood: boolean }> {
   const { to, keep } = flags;
   const record = await SeriesRecord.read(flags.dataDir ?? defaultDataDir(), folder.series);
-  if (!flags.acceptNewHistory) await requireSameFolder(record, to);
+  if (!flags.acceptNewHistory) await requireSameFolder(record, flags);
   const { origin, permanentKeys, ...backup } = await downloadBackup(
     target,
     members,
@@ -199,13 +209,19 @@ async function backUp(
 }
 
 /** Without this check, the backups for an unmounted disk would fill the disk that holds its mount point. */
-async function requireSameFolder(record: SeriesRecord, dir: string): Promise<void> {
+export async function requireSameFolder(
+  record: SeriesRecord,
+  { to, node }: BackupFlags,
+): Promise<void> {
   const loss = await record.findLostFolder();
   if (loss === null) return;
   const state = loss === 'missing' ? 'no longer exists' : 'is on a disk that is no longer mounted';
-  const message = `${dir}, which held the last backup, ${state}`;
-  const otherwise = loss === 'missing' ? 'create the folder' : 'add --accept-new-history once';
-  const hint = `mount its disk, or ${otherwise} to start again without the old backups`;
+  const message = `${to}, which held the last backup, ${state}`;
+  const restart = loss === 'missing' ? 'create the folder' : 'add --accept-new-history once';
+  const otherwise = node
+    ? 'choose another folder'
+    : `${restart} to start again without the old backups`;
+  const hint = `mount its disk, or ${otherwise}`;
   throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
 }
 

@@ -1,13 +1,22 @@
 /** Implements `raftdeck backup --node`, which saves what individual members hold before a repair changes it. */
 import { cleanUp } from '#base/fs/clean-up.ts';
 import { BackupFolder } from '#services/backups/backup-folder.ts';
+import { SeriesRecord } from '#services/backups/series-record.ts';
+import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import { CallError } from '../../control/client.ts';
 import { listedMember, noSuchMember, surveyMembers } from '../find-member.ts';
 import { countKeys } from '../keys/bulk/operation.ts';
 import { jsonLine } from '../keys/read.ts';
 import { EXIT_FAILURE, EXIT_OK, EXIT_WARNING, type Output, printError } from '../output/output.ts';
 import { type Target, withCluster } from '../target/cluster.ts';
-import { asFolderError, type BackupFlags, backupDeadline, failureLine } from './backup.ts';
+import {
+  asFolderError,
+  type BackupFlags,
+  backupDeadline,
+  clusterFolder,
+  failureLine,
+  requireSameFolder,
+} from './backup.ts';
 import { type Download, flawOf, writeSnapshot } from './write-snapshot.ts';
 
 /**
@@ -19,8 +28,19 @@ export async function backUpMembers(
   flags: BackupFlags,
   output: Output,
 ): Promise<number> {
+  let savedId: string | undefined;
+  const onSaved = ({ id }: { id: string }): void => {
+    savedId = id;
+  };
   const backUpAll = async (target: Target, signal: AbortSignal): Promise<number> => {
-    const { cluster, clusterIdHex, nodes } = await surveyMembers(target);
+    const survey = await surveyMembers(target);
+    const { cluster, clusterIdHex, nodes } = survey;
+    // Creating the lost folder of the cluster's backups would hide the loss from their schedule.
+    const { series } = clusterFolder(target, savedId, survey, flags.to);
+    await requireSameFolder(
+      await SeriesRecord.read(flags.dataDir ?? defaultDataDir(), series),
+      flags,
+    );
     const codes: number[] = [];
     // The app also finds a member on the other side of a split brain, which this list may lack.
     for (const name of new Set(wanted.map((one) => listedMember(nodes, one)?.name ?? one))) {
@@ -42,7 +62,7 @@ export async function backUpMembers(
   };
   const deadline = backupDeadline(flags);
   try {
-    return await withCluster({ ...flags, deadlines: [deadline] }, output, (target) =>
+    return await withCluster({ ...flags, deadlines: [deadline], onSaved }, output, (target) =>
       backUpAll(target, deadline.signal),
     );
   } catch (error) {

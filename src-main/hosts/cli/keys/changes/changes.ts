@@ -140,11 +140,13 @@ async function withLeases(target: Target, entries: readonly ListedEntry[]): Prom
   return entries.map((entry, i) => ({ ...entry, lease: leases[i] }));
 }
 
-function describeReach({ spans, compactedAt }: ChangeListing, { lines, cut }: Printed): string {
+function describeReach(listing: ChangeListing, { lines, cut }: Printed): string {
+  const { spans, compactedAt, hasNet } = listing;
   if (cut?.reason === 'closed') {
     return `The reader closed the pipe, so the list stops before revision ${cut.upTo}.\n`;
   }
-  const listed = lines === 0 ? 'Found no matching changes' : `Listed ${countRevisions(lines)}`;
+  const none = hasNet ? 'Found no matching net changes' : 'Found no matching changes';
+  const listed = lines === 0 ? none : `Listed ${countRevisions(lines)}`;
   if (cut !== undefined) {
     return `${listed}. Revision ${cut.upTo} and earlier are not listed; raise --limit to see them.\n`;
   }
@@ -152,6 +154,7 @@ function describeReach({ spans, compactedAt }: ChangeListing, { lines, cut }: Pr
     return `${listed}. Revision ${compactedAt} and earlier have been compacted; their values are only in backups.\n`;
   }
   const after = spans[0]?.after;
-  if (after === undefined) return `${listed}.\n`;
+  // Net changes skip revisions, so they do not read the history back to anywhere.
+  if (after === undefined || hasNet) return `${listed}.\n`;
   return `${listed}, reading back to ${after === 1 ? 'the start of the history' : `revision ${after + 1}`}.\n`;
 }

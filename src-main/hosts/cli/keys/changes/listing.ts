@@ -104,6 +104,11 @@ export class ChangeListing {
     return this.#bounds.newest;
   }
 
+  /** Whether some selected revisions were read only as net changes. */
+  get hasNet(): boolean {
+    return this.#newestNet > 0;
+  }
+
   /** The compact revision if it has removed any selected revisions, and otherwise null. */
   get compactedAt(): number | null {
     const { compactedAt } = this.#bounds;

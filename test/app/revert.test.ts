@@ -114,9 +114,10 @@ it('limits the list only on a terminal, and reports a closed pipe', inFull, asyn
     stdout: expect.stringMatching(/^3001 /),
     stderr: expect.stringContaining('The reader closed the pipe'),
   });
-  const declined = await answer(onTerminal('echo 3001 | raftdeck keys revert -'), 'no');
+  const newest = 'raftdeck keys changes --rev 3001';
+  const declined = await answer(onTerminal(`${newest} | raftdeck keys revert -`), 'no');
   expect(declined).toMatchObject({ code: 1, stdout: expect.stringContaining('nothing was') });
   // Like cron, setsid leaves the command without a controlling terminal.
-  const unconfirmed = await onTerminal('echo 3001 | setsid -w raftdeck keys revert -').exit;
+  const unconfirmed = await onTerminal(`${newest} | setsid -w raftdeck keys revert -`).exit;
   expect(unconfirmed).toMatchObject({ code: 2, stdout: expect.stringContaining('add --yes') });
 });

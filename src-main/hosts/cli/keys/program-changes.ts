@@ -8,8 +8,9 @@ import type { RevertFlags } from './changes/revert.ts';
 const CHANGES_HELP = `
 A line has the revision, its time if the app was following the cluster, the event, the key and what
 changed. On a terminal, a transaction has one line. In a pipe, each of its keys has a line, without
-the values, so that grep can choose keys for keys revert. The exit code is 1 if the list may lack
-changes of a named range.
+the values, so that grep can choose keys for keys revert. A large history is listed as net changes,
+which can miss a short-lived key. The exit code is 1 if a warning reports missing changes in a named
+range.
 
 Examples:
   raftdeck keys changes /routes/ --deleted
@@ -18,7 +19,8 @@ Examples:
 const REVERT_HELP = `
 Reverts what keys changes lists for the same revisions and filters, in up to 100000 revisions. Each
 key gets its own previous value, and a key that has changed again is skipped. With -, it reverts
-exactly the keys of the piped lines. --search also chooses the changes that removed the words.
+exactly the keys of the piped lines, each of which must name one key. --search also chooses the
+changes that removed the words.
 Reverting a creation deletes the key, so limit a pipe with --rev or --deleted. The command shows its
 plan, and prompts.
 

@@ -28,6 +28,8 @@ export const CHANGES: Record<string, Script> = {
       raftdeck keys revert 2.. --since 10m --yes
       raftdeck keys revert 5..6 --deleted --search tea --replay --include-leased --skip-forbidden --yes --cluster dev --json
       raftdeck keys revert - --yes --write-out json < revisions
-      raftdeck keys revert 6 --overwrite /app/c --prefix /app/c --escapes --yes --confirm dev --json`,
+      changed in code stdout keys: a piped line must name one key, so a bare revision is refused
+      raftdeck keys revert 6 --overwrite /app/c --prefix /app/c --escapes --yes --confirm dev --json
+      changed in stdout.0.id stdout.0.revision: the previous step no longer writes`,
   },
 };

@@ -15,6 +15,16 @@ import { signalForLaterCommands } from '../../testing/signal.ts';
 
 const FORMATS = ['', ' --json'];
 
+/** Makes every replay expensive, as on a large database. Returns a function that ends this. */
+function refuseReplays(): () => void {
+  const spies = [
+    vi.spyOn(guard, 'findSafeStart').mockResolvedValue(Number.POSITIVE_INFINITY),
+    vi.spyOn(guard, 'planCheapReplay').mockImplementation(async (_, { upTo }) => ({ after: upTo })),
+    vi.spyOn(guard, 'estimateReplay').mockResolvedValue({ revisions: 1e6, maxMemoryBytes: 1e9 }),
+  ];
+  return () => spies.forEach((spy) => void spy.mockRestore());
+}
+
 describe.runIf(hasEtcd)('keys changes and keys revert', () => {
   const { servers, dir, keys, remove, putObject } = useStore();
   const run = (line: string) => keys(...line.split(' '));
@@ -142,36 +152,23 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
   });
 
   it.each(FORMATS)('reverts the chosen lines of "keys changes%s"', async (format) => {
-    await write({ '/u/t7/a': '1', '/u/t7/b': '1', '/u/t8/a': '1', '/u/t8/b': '1' });
-    await write({ '/u/t7/a': '2' });
+    await write({ '/u/t7/a': '1', '/u/t8/a': '1' });
+    const first = await write({ '/u/t7/a': '2' });
     await write({ '/u/t8/a': '2' });
-    const first = (await write({ '/u/t8/b': '2', '/u/t7/b': '2' })) - 2;
     const { stdout } = await run(`changes /u/ --rev ${first}..${format}`);
     const lines = stdout.split('\n').filter((line) => line.includes('t7'));
-    const { code, stderr } = await pipe(lines.join('\n'), 'revert - --prefix /u/ --yes');
-    const [note, other] =
-      format === ' --json'
-        ? ['reverted together even if only one matched: 3 keys in 2 revisions', '1']
-        : ['Not on any line, and so not reverted: 1 key', '2'];
-    expect(stderr).toContain(note);
-    expect(await stored()).toEqual({
-      '/u/t7/a': '1',
-      '/u/t7/b': '1',
-      '/u/t8/a': '2',
-      '/u/t8/b': other,
-    });
-    expect(code).toBe(0);
+    const { code } = await pipe(lines.join('\n'), 'revert - --prefix /u/ --yes');
+    expect([code, await stored()]).toEqual([0, { '/u/t7/a': '1', '/u/t8/a': '2' }]);
   });
 
-  it.each(FORMATS)('writes no key that the lines of "changes%s" lack', async (format) => {
+  it('writes no key that the piped lines lack', async () => {
     const many = (folder: string, value: string | null) =>
       Object.fromEntries(Array.from({ length: 55 }, (_, i) => [`${folder}${i}`, value]));
     await write({ '/u/a b': '/bill/a', '/u/b': '1', '/bill/a': '1', ...many('/m/', '1') });
     const one = await write({ '/u/a b': null, '/u/b': 'intended', '/bill/a': 'intended' });
     await write({ ...many('/m/', null), '/m/new': 'intended' });
     const before = await stored();
-    const list = async (prefix: string) =>
-      (await run(`changes ${prefix} --deleted${format}`)).stdout;
+    const list = async (prefix: string) => (await run(`changes ${prefix} --deleted`)).stdout;
     const refused = { code: 1, stdout: '', stderr: expect.stringContaining('nothing was changed') };
     expect(await pipe(await list('/u/'), 'revert - --prefix /bill/ --yes')).toEqual(refused);
     const foreign = (await list('/m/')) + (await list('/u/')).replace('/u/a b', '/u/c');
@@ -182,7 +179,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     const done = await pipe(lines, 'revert - --yes');
     expect(done).toMatchObject({ code: 0, stdout: '56 keys reverted\n' });
     expect(await stored()).toMatchObject({ '/u/b': 'intended', '/m/new': 'intended' });
-    await pipe(`${one}\n`, 'revert - --yes');
+    await run(`revert ${one} --yes`);
     expect(await stored()).toMatchObject({ '/u/b': '1', '/bill/a': '1' });
   });
 
@@ -201,8 +198,16 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     it.each(tenants)('restores only the lines that grep finds for %s', async (tenant) => {
       const lines = (await run('changes --deleted')).stdout.split('\n');
       const found = lines.filter((line) => line.includes(`${tenant}/`)).join('\n');
-      expect(await pipe(found, 'revert - --yes')).toMatchObject({ code: 0 });
+      const stderr = expect.stringContaining('Not on any line, and so not reverted');
+      expect(await pipe(found, 'revert - --prefix /t/ --yes')).toMatchObject({ code: 0, stderr });
       expect(await stored()).toEqual(keysOf(tenant));
+    });
+
+    it('refuses the transaction as JSON, and its bare revision', async () => {
+      for (const input of [(await run('changes --deleted --json')).stdout, `${revision}\n`]) {
+        expect(await pipe(input, 'revert - --yes')).toMatchObject({ code: 2, stdout: '' });
+      }
+      expect(await stored()).toEqual({});
     });
 
     it.each(['tenant-7', '7!'])('restores only the keys that match --search %s', async (word) => {
@@ -276,6 +281,48 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     expect(await stored()).toEqual({ '/p/config': 'tuned', '/p/leader': 'b', '/p/\xff': 'x' });
   });
 
+  describe.each(['replayed', 'too large to replay'])('with a history that is %s', (kind) => {
+    beforeEach(() => (kind === 'replayed' ? undefined : refuseReplays()));
+    /** Writes a range with so many writes of a busy key that its revisions are not read separately. */
+    const range = async (...values: (string | null)[]): Promise<string> => {
+      const first = await write({ '/busy': 'start' });
+      for (const value of values) await write({ '/x': value });
+      for (let i = 1; i < 36; i++) await write({ '/busy': String(i) });
+      return `${first}..${await write({ '/busy': 'end' })}`;
+    };
+    const x = async () => (await stored())['/x'];
+
+    it('skips a key that was deleted after the range, unless a revert deleted it', async () => {
+      const good = await write({ '/x': 'good' });
+      for (const value of [null, 'bad']) await write({ '/x': value });
+      await run(`revert ${good + 2} --yes`);
+      await run(`revert ${good + 1}..${good + 2} --yes`);
+      expect(await x()).toBe('good');
+
+      const accident = await range(null, 'bad');
+      await write({ '/x': null });
+      const { code, stderr } = await run(`revert ${accident} --yes`);
+      expect([code, await x()]).toEqual([1, undefined]);
+      expect(stderr).toContain('/x  has changed again');
+      await run(`revert ${accident} --yes --overwrite /x`);
+      expect(await x()).toBe('good');
+    });
+
+    it.each(['bad-1', 'bad-2'])('deletes a key that two ranges created as %s', async (value) => {
+      const first = await range('bad-1');
+      await write({ '/unrelated': '1' });
+      const { code } = await run(`revert ${first} ${await range(null, value)} --yes`);
+      expect([code, await x()]).toEqual([0, undefined]);
+    });
+
+    it('writes no value of the range to a key that was created again', async () => {
+      const accident = await range('bad-1', 'bad-2');
+      for (const value of [null, 'bad-2']) await write({ '/x': value });
+      const { code } = await run(`revert ${accident} --yes`);
+      expect([code, await x()]).toEqual([1, 'bad-2']);
+    });
+  });
+
   it('skips a key that was deleted again, and suggests a command for only that key', async () => {
     await write({ '/tokens/t1': '1', '/tokens/t2': '2', '/tokens/t22': '3', '/tokens/t3': '4' });
     const revert = `revert ${(await remove('/tokens/')).header?.revision} --yes`;
@@ -319,7 +366,10 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       const expected = { code, stdout: '', stderr: expect.stringContaining(text) };
       expect(await pipe('', `revert ${line} --yes`), line).toEqual(expected);
     }
-    expect(await pipe(`${last}\n`, 'revert -')).toMatchObject({ code: 2, stdout: '' });
+    expect(await pipe((await run(`changes --rev ${last}`)).stdout, 'revert -')).toMatchObject({
+      code: 2,
+      stdout: '',
+    });
     expect(await stored()).toEqual({ '/c/a': '1', '/c/b': '1' });
     const listed = await run(`changes --rev ${first}..${last}`);
     expect([listed.code, revisionsIn(listed.stdout)]).toEqual([1, [last]]);
@@ -406,20 +456,13 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
   describe('if a replay is expensive', () => {
     let first = 0;
     beforeEach(async () => {
-      const cost = { revisions: 1e6, maxMemoryBytes: 1e9 };
-      const spies = [
-        vi.spyOn(guard, 'findSafeStart').mockResolvedValue(Number.POSITIVE_INFINITY),
-        vi
-          .spyOn(guard, 'planCheapReplay')
-          .mockImplementation(async (_, { upTo }) => ({ after: upTo })),
-        vi.spyOn(guard, 'estimateReplay').mockResolvedValue(cost),
-      ];
+      const restore = refuseReplays();
       await write({ '/n/a': 'good', '/n/b': 'good' });
       first = await write({ '/n/a': 'broken' });
       await write({ '/n/a': null });
       for (let i = 0; i < 40; i++) await write({ '/n/busy': String(i) });
       await write({ '/n/b': 'broken' });
-      return () => spies.forEach((spy) => void spy.mockRestore());
+      return restore;
     });
 
     it('reports net changes, and lists every change with --replay', async () => {
@@ -445,6 +488,8 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
         stderr: expect.stringContaining(`Up to revision ${start + 1}, these are net changes`),
       });
       expect((await run(`changes /t/ --rev ${start}`)).stderr).not.toContain('net changes');
+      const { stderr } = await run(`changes /t/ --deleted --rev ${first}..`);
+      expect(stderr).toMatch(/\nFound no matching net changes\.\n$/);
     });
 
     it('reverts a range to the state before it, and changes nothing the second time', async () => {

@@ -18,19 +18,12 @@ function deletion(names: string[], maxNamed = Number.POSITIVE_INFINITY): History
   return entry;
 }
 
-/** Returns the keys that the lines choose from a revision, or null for all of them. */
+/** Returns the keys that the lines choose from a revision. */
 function chosen(text: string, entry: HistoryEntry, rules: Partial<LineRules> = {}) {
   const lines = parseLines(text).lines.get(42) ?? [];
-  const all = { filter: ALL, isNarrowed: false, again: '', ...rules };
+  const all = { filter: ALL, isNarrowed: false, ...rules };
   const { changes } = chooseKeys(entry, lines, all);
-  return changes?.map(({ key }) => Buffer.from(key).toString('latin1')) ?? null;
-}
-
-/** Formats a transaction as version 0.11.0 did in a pipe. */
-function releasedLine(names: string[], folder: string): string {
-  const more = names.length > MAX_CHANGES_NAMED ? ` and ${names.length - 50} more` : '';
-  const listed = names.slice(0, MAX_CHANGES_NAMED).join(' ');
-  return `42  -  deleted  ${listed}${more}  (${names.length} keys in ${folder})`;
+  return changes.map(({ key }) => Buffer.from(key).toString('latin1'));
 }
 
 describe('the line of one key', () => {
@@ -53,9 +46,8 @@ describe('the line of one key', () => {
     expect(chosen(line, entry)).toEqual(['/a1']);
   });
 
-  it('chooses its key if the value looks like a count', () => {
-    const line = '42  -  deleted  /d/a  b  (3 keys in /d/)';
-    expect(chosen(line, deletion(['/d/a', '/d/b']))).toEqual(['/d/a']);
+  it('chooses its key as JSON', () => {
+    for (const name of names) expect(chosen(entryJson(deletion([name])), entry)).toEqual([name]);
   });
 
   it.each(['/a', '/unknown  (1 of 2)', '/a1 (1 of 2)'])('is refused as "%s"', (text) => {
@@ -79,50 +71,15 @@ describe('the line of one key', () => {
 });
 
 describe('the line of several keys', () => {
-  it.each(['a b', 'a  b', 'a ', 'a (2)', 'a  (2 keys in b)', 'a and 2 more', 'a\\b'])(
-    'of version 0.11.0 chooses the keys named "%s"',
-    (name) => {
-      const names = [`/d/1/${name}`, `/d/2/${name}`];
-      expect(chosen(releasedLine(names, '/d/'), deletion([...names, '/d/1/a', '/e']))).toEqual(
-        names,
-      );
-    },
-  );
-
-  it('chooses the keys that it only counts', () => {
-    const names = numbered('/d/', 75);
-    const entry = deletion([...names, '/e/other']);
-    const onTerminal = [80, 50].map((columns) => terminalLine(deletion(names), LAYOUT, columns));
-    for (const line of [releasedLine(names, '/d/'), ...onTerminal]) {
-      expect(chosen(line, entry), line).toEqual(names);
-    }
-    const json = entryJson(deletion(names, MAX_CHANGES_NAMED));
-    expect(chosen(json, deletion(names))).toEqual(names);
-  });
-
-  it('is refused with the prefix of its keys if the revision has more in their folder', () => {
-    const names = numbered('/d/a', 75);
-    const hint = expect.stringMatching(/keys revert 42 --prefix \/d\/a --deleted$/);
-    expect(() => chosen(releasedLine(names, '/d/'), deletion([...names, '/d/b']))).toThrow(
-      expect.objectContaining({ hint }),
-    );
-  });
-
-  it('names no key of a revision that is too large, and chooses all of them', () => {
-    const large = deletion(numbered('/d/', 75), MAX_CHANGES_NAMED);
-    const line = keyLines(large, LAYOUT);
-    expect(line).toBe('42  -  deleted  /d/…  (75 keys in /d/)\n');
-    expect(chosen(line, large)).toBeNull();
-    const hint = expect.stringContaining('keys revert 42 --prefix /d/7');
-    const part = '42  -  deleted  /d/7  (1 of 6)';
-    expect(() => chosen(part, large)).toThrow(expect.objectContaining({ hint }));
-  });
-
-  it('stands for the entire folder if it is a net change', () => {
-    const net: HistoryEntry = { ...deletion(['/d/a', '/d/b']), isNet: true };
-    const exact = deletion(['/d/a', '/d/b', '/d/short-lived', '/other']);
-    for (const line of [terminalLine(net, LAYOUT, 80), entryJson(net)]) {
-      expect(chosen(line, exact)).toEqual(['/d/a', '/d/b', '/d/short-lived']);
+  it.each([{}, { isNet: true } as const])('is refused in every form (%j)', (net) => {
+    const large = { ...deletion(numbered('/d/', 75), MAX_CHANGES_NAMED), ...net };
+    expect(keyLines(large, LAYOUT)).toContain('42  -  deleted  /d/…  (');
+    const lines = [large, { ...deletion(['/d/a', '/d/b']), ...net }].flatMap((entry) => [
+      entryJson(entry),
+      ...[80, 55].map((columns) => terminalLine(entry, LAYOUT, columns)),
+    ]);
+    for (const line of [...lines, keyLines(large, LAYOUT)]) {
+      expect(() => parseLines(line), line).toThrow('stands for several keys of revision 42');
     }
   });
 
@@ -136,16 +93,14 @@ describe('the line of several keys', () => {
     [80, 'expired', '/service/db/{leader,members/pg1}  (2 keys on one expired lease)'],
     [64, 'ended', '/service/db/{leader,…}  (2 keys on one lease)'],
   ] as const)(
-    'names and chooses the keys of a failover in %i columns, if the lease has %s',
+    'names the keys of a failover in %i columns, if the lease has %s',
     (columns, state, text) => {
       const names = ['/service/db/leader', '/service/db/members/pg1'];
       const lease = { id: '7a26', state, hasOutlivedKey: false, renewedAtMs: null };
       const entry = { ...deletion(names), lease };
       const line = terminalLine(entry, LAYOUT, columns);
       expect(line).toBe(`42  -  deleted  ${text}\n`);
-      for (const lines of [line, keyLines(entry, LAYOUT)]) {
-        expect(chosen(lines, deletion([...names, '/other']))).toEqual(names);
-      }
+      expect(chosen(keyLines(entry, LAYOUT), deletion([...names, '/other']))).toEqual(names);
     },
   );
 

@@ -34,18 +34,19 @@ interface PipedKeys {
 }
 
 /**
- * Returns the bytes that the keys of all lines start with, or none if a line can stand for other keys. Reading only this
+ * Returns the bytes that the keys of all lines start with, or none if arguments name revisions too. Reading only this
  * prefix is cheaper, and needs no permission for other keys.
  */
 export function prefixOfLines({ spans, lines }: NamedRevisions): Uint8Array {
-  const all = [...lines.values()].flat();
-  if (spans.length !== lines.size || all.some(({ several }) => several)) return new Uint8Array();
+  if (spans.length !== lines.size) return new Uint8Array();
   // Up to the first space or escape, the text is certainly the start of the key.
-  const starts = all.map(({ text }): Uint8Array => Buffer.from(/^[^\s\\]*/.exec(text)?.[0] ?? ''));
+  const starts = [...lines.values()]
+    .flat()
+    .map(({ text }): Uint8Array => Buffer.from(/^[^\s\\]*/.exec(text)?.[0] ?? ''));
   return starts.reduce((a, b) => sharedPrefix(a, b));
 }
 
-/** Throws like `chooseKeys`, and TooLarge if the search cannot choose among the keys of a revision. */
+/** Throws like `chooseKeys`, and TooLarge if a revision has too many keys to choose among them. */
 export async function chooseParts(
   target: Target,
   entries: readonly HistoryEntry[],
@@ -57,7 +58,6 @@ export async function chooseParts(
     ...escaping,
     filter,
     isNarrowed: listing.omissions.isRestricted === true || words.length > 0,
-    again: target.again,
   };
   const result: PipedKeys = { parts: new Map(), unpiped: 0, filteredLines: 0 };
   const net = new Set(entries.flatMap(({ isNet, revision }) => (isNet ? revision : [])));
@@ -70,14 +70,13 @@ export async function chooseParts(
   // A revision that has no matching key after all is missing from the completed entries.
   if (words.length > 0) for (const { revision } of entries) result.parts.set(revision, []);
   for (const entry of await withAllKeys(target, listing, narrowed, isPiped, needsExact)) {
-    if (words.length > 0) requireSearchable(entry);
+    requireAllKeys(entry);
     if (!isPiped(entry)) {
       result.parts.set(entry.revision, entry.changes);
       continue;
     }
     const { changes, filteredLines } = chooseKeys(entry, linesOf(entry), rules);
     result.filteredLines += filteredLines;
-    if (changes === null) continue;
     // A key that has changed again has no line among the net changes, so --overwrite alone chooses it.
     const isOverwritten = ({ key }: KeyChange) => overwrites.some((one) => equalBytes(one, key));
     const hidden = net.has(entry.revision) ? entry.changes.filter(isOverwritten) : [];
@@ -92,18 +91,17 @@ export async function chooseParts(
   return result;
 }
 
-function requireSearchable(entry: HistoryEntry): void {
+function requireAllKeys(entry: HistoryEntry): void {
   if (namesAllKeys(entry)) return;
   throw new CodedError<ContractErrorCode>(
     'TooLarge',
-    `--search cannot choose among the keys of revision ${entry.revision}, which has more than ${MAX_ENTRY_CHANGES}; nothing was changed`,
+    `a pipe or --search cannot choose among the keys of revision ${entry.revision}, which has more than ${MAX_ENTRY_CHANGES}; nothing was changed`,
     { hint: 'narrow them with --prefix' },
   );
 }
 
 /** Returns whether the known keys of an entry are enough to match its lines. */
 function isCoveredBy(entry: HistoryEntry, lines: readonly PipedLine[], rules: LineRules): boolean {
-  if (lines.some(({ several }) => several?.counts)) return false;
   try {
     return chooseKeys(entry, lines, rules).filteredLines === 0;
   } catch {

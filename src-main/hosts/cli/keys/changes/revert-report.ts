@@ -42,8 +42,6 @@ export interface Preview {
   check: RevertCheck;
   /** The first keys of the check. Those that have changed again come first. */
   keys: RevertedKey[];
-  /** Piped lines stand for entire revisions, so the user may expect only the matching keys to be reverted. */
-  isChosenByText: boolean;
   /** Further lines for standard error. */
   notices: string;
 }
@@ -167,7 +165,6 @@ export function notesOf(preview: Preview, flags: ReportFlags, isPreview = false)
   ];
   return [
     ...notes.map(([count, text]) => (count ? `${text.replace('%', countKeys(count))}\n` : '')),
-    describeEntireRevisions(preview),
     describeUnmatched(selection),
     describeFilteredLines(selection),
     describeOmissions(selection.omissions),
@@ -229,14 +226,6 @@ function keyLine(one: RevertedKey, flags: ReportFlags): string {
 
 function keyJson({ key, verdict, summary }: RevertedKey): object {
   return { ...asText('key', key), verdict, summary: summary && summaryText(summary) };
-}
-
-function describeEntireRevisions({ selection, check, isChosenByText }: Preview): string {
-  const { revisions } = selection;
-  const hasSeveral =
-    check.total > revisions.length || revisions.some(({ keys }) => keys.length > 1);
-  if (!isChosenByText || !hasSeveral) return '';
-  return `Some revisions changed several keys, which are reverted together even if only one matched: ${countKeys(check.total)} in ${countRevisions(revisions.length)}. To choose keys, use --prefix or --search, or pipe keys changes without --json.\n`;
 }
 
 function describeFilteredLines({ filteredLines: count }: Selection): string {

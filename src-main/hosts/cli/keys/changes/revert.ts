@@ -78,7 +78,6 @@ export async function revertChanges(
     query.filter.prefix = prefixOfLines({ spans, lines });
   }
   const isPiped = args.includes(STANDARD_INPUT);
-  const isChosenByText = [...lines.values()].some((some) => some.some((line) => line.several));
   return withCluster({ ...flags, keeps: !flags.dryRun }, output, async (target) => {
     const [selection, kubernetes] = await Promise.all([
       select(target, query, { ...flags, lines, overwrites }, output),
@@ -95,7 +94,7 @@ export async function revertChanges(
     // The selection has replaced the lines, which are as large.
     lines.clear();
     const found = await readPreview(target, input, otherChanges, flags, output);
-    const preview: Preview = { ...found, selection, isChosenByText };
+    const preview: Preview = { ...found, selection };
     if (flags.dryRun) return printDryRun(preview, flags, output);
     const { check } = preview;
     if (check.denial !== undefined) output.err(notesOf(preview, flags));

@@ -37,7 +37,7 @@ describe('standard input', () => {
   const line = (atMs: number | null) =>
     keyLines({ ...entry, atMs }, { revisionChars: 4, timeChars: 20 });
 
-  it.each([line(null), line(Date.UTC(2026, 0, 2)), entryJson(entry), '42', '\n42\r\n\n'])(
+  it.each([line(null), line(Date.UTC(2026, 0, 2)), entryJson(entry), `\n${line(null)}\r\n`])(
     'has one revision in %j',
     (text) => expect(parseLines(text).spans).toEqual([{ after: 41, upTo: 42 }]),
   );
@@ -46,6 +46,8 @@ describe('standard input', () => {
     ['grep -n', `3:${line(null)}`],
     ['nl', `     3\t${line(null)}`],
     ['uniq -c', '      3 42\n'],
+    ['awk', '42\n'],
+    ['jq', '{"revision":42}\n'],
     ['grep -C', `${line(null)}--\n`],
     ['head -c', entryJson(entry).slice(0, 13)],
   ])('is rejected after %s', (_, text) => {

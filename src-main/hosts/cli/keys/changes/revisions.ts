@@ -9,7 +9,7 @@ const MAX_QUOTED_CHARS = 60;
 
 export interface NamedRevisions {
   spans: RevisionSpan[];
-  /** The lines of each revision that show keys. */
+  /** The piped lines of each revision. */
   lines: Map<number, PipedLine[]>;
 }
 
@@ -29,8 +29,8 @@ export function parseRevisions(word: string): RevisionSpan {
 }
 
 /**
- * Accepts a line of `keys changes`, or a line with only a revision. Any other line that starts with a number is
- * rejected, because `grep -n`, `nl` and `uniq -c` put a number first that is not a revision. Throws UsageError.
+ * Accepts the lines of `keys changes` that name one key. A filter such as grep chooses a line of several keys if only one
+ * matches, and a bare revision lacks both its key and its `netSince`. Throws UsageError.
  */
 export function parseLines(text: string): NamedRevisions {
   const lines = new Map<number, PipedLine[]>();
@@ -39,16 +39,21 @@ export function parseLines(text: string): NamedRevisions {
   for (const [i, line] of text.split('\n').entries()) {
     if (line.trim() === '' || seen.has(line)) continue;
     seen.add(line);
-    const { digits, shown } = readLine(line) ?? { digits: line.trim(), shown: null };
+    const { digits = '', shown = null } = readLine(line) ?? {};
     const span = singleSpan(digits);
     if (span === null) {
       throw new UsageError(
         `line ${i + 1} of standard input is not a line of keys changes: ${quoted(line.trim())}`,
-        'pass its lines unchanged (jq needs -c), or one revision per line',
+        'pass its lines unchanged (jq needs -c), or give revisions as arguments',
+      );
+    }
+    if (shown === null) {
+      throw new UsageError(
+        `line ${i + 1} of standard input stands for several keys of revision ${span.upTo}, so nothing was changed`,
+        'pipe keys changes without --json, or give the revision as an argument, with --prefix or --search',
       );
     }
     spans.set(span.upTo, span);
-    if (shown === null) continue;
     lines.getOrInsert(span.upTo, []).push(shown);
   }
   if (spans.size > 0) return { spans: [...spans.values()], lines };

@@ -1,6 +1,5 @@
 import { expect } from 'vitest';
 import type { TestMember } from '../support/cluster.ts';
-import { inFull } from '../support/full.ts';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { etcdctl, etcdctlJson, etcdctlLines } from './support/etcdctl.ts';
 import { mask } from './support/mask.ts';
@@ -39,7 +38,6 @@ async function jsonTranscript(target: TestMember, commands: string[][]): Promise
 function defineCases(compat: Compat) {
   compat(
     'get prints the value that put stored, and invalid puts and gets fail as on etcd',
-    inFull,
     async (target) => {
       const results = await transcript(target, [
         ['put', 'pg/a', 'one'],
@@ -72,7 +70,6 @@ function defineCases(compat: Compat) {
 
   compat(
     'get prints the same keys as on etcd for each range, sort order and limit',
-    inFull,
     async (target) => {
       await put(target, ['r/b', '3'], ['r/a', '1'], ['r/d', '2'], ['r/c', '4'], ['r/a', '9']);
       const results = await transcript(target, [
@@ -197,7 +194,6 @@ function defineCases(compat: Compat) {
 
   compat(
     'lease revoke deletes only the keys that are still attached, and invalidates the lease',
-    inFull,
     async (target) => {
       const granted = await etcdctlJson(target, ['lease', 'grant', '300']);
       const { ID } = granted as { ID: string };
@@ -287,7 +283,6 @@ function defineCases(compat: Compat) {
   // This runs last, because it removes the history of the earlier cases.
   compat(
     'compact makes older revisions unreadable, and keeps the given revision readable',
-    inFull,
     async (target) => {
       await put(target, ['c/a', 'one'], ['c/a', 'two'], ['c/a', 'three']);
       const now = await revision(target);

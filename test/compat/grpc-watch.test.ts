@@ -1,6 +1,5 @@
 import { expect } from 'vitest';
 import type { WatchResponse } from '#proto/etcd/rpc.ts';
-import { inFull } from '../support/full.ts';
 import { type Compat, compatSuite } from './support/compat.ts';
 import { type GrpcClients, WatchCall, withClients } from './support/grpc.ts';
 import { mask } from './support/mask.ts';
@@ -130,25 +129,20 @@ function defineEvents(compat: Define): void {
     return seen;
   });
 
-  compat(
-    'delivers history that spans several responses in order',
-    inFull,
-    async (clients, watch, base) => {
-      const count = 1500;
-      for (let i = 0; i < count; i += 50) {
-        await Promise.all(Array.from({ length: 50 }, (_, j) => clients.set('mo/a', `${i + j}`)));
-      }
-      await live(watch, 'mo/', { startRevision: base + 1 });
-      const events = await watch.events(count);
-      const expected = Array.from({ length: count }, (_, i) => base + 1 + i);
-      expect(events.map(({ kv }) => kv?.modRevision)).toEqual(expected);
-      return events.length;
-    },
-  );
+  compat('delivers history that spans several responses in order', async (clients, watch, base) => {
+    const count = 1500;
+    for (let i = 0; i < count; i += 50) {
+      await Promise.all(Array.from({ length: 50 }, (_, j) => clients.set('mo/a', `${i + j}`)));
+    }
+    await live(watch, 'mo/', { startRevision: base + 1 });
+    const events = await watch.events(count);
+    const expected = Array.from({ length: count }, (_, i) => base + 1 + i);
+    expect(events.map(({ kv }) => kv?.modRevision)).toEqual(expected);
+    return events.length;
+  });
 
   compat(
     'keeps responses below the size limit if fragmentation is requested',
-    inFull,
     async (clients, watch, base) => {
       // Each write is below the request limit of 1.5 MiB, but the events of one response together far exceed it.
       const value = bytes('x'.repeat(700_000));

@@ -1,6 +1,5 @@
 import { expect } from 'vitest';
 import { Compare_CompareTarget as Of, Compare_CompareResult as Result } from '#proto/etcd/rpc.ts';
-import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { failure, type GrpcClients, outcome, WatchCall } from './support/grpc.ts';
 import {
@@ -283,7 +282,6 @@ const TARGETS = {
 function defineCompares(compat: DefineCase): void {
   compat(
     'txn: compares as etcd does if the operand is missing or has another type',
-    inFull,
     async (clients) => {
       await clients.set('co/a', '');
       const responses = [];
@@ -311,7 +309,6 @@ function defineCompares(compat: DefineCase): void {
 
   compat(
     'txn: compares a key, a range and an empty range with lower, equal and higher operands as etcd does',
-    inFull,
     async (clients, base) => {
       await clients.grant(7204n, 600);
       await clients.put({ key: bytes('cr/a'), value: bytes('m'), lease: 7204n });

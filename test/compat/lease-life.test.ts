@@ -245,7 +245,6 @@ function defineExpiry(compat: DefineCase): void {
 
   compat(
     'keep-alive near expiry: a response with TTL 0 implies that the keys are deleted',
-    inFull,
     async (clients) => {
       const COUNT = 40;
       const ids = Array.from({ length: COUNT }, (_, i) => BigInt(7_500 + i));

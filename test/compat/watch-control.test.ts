@@ -1,7 +1,6 @@
 import { expect } from 'vitest';
 import { until } from '#base/testing/wait.ts';
 import type { WatchResponse } from '#proto/etcd/rpc.ts';
-import { inFull } from '../support/full.ts';
 import { compatSuite } from './support/compat.ts';
 import { WatchCall, withClients } from './support/grpc.ts';
 import { bytes, type DefineCase, grpcCases, prefix } from './support/ops.ts';
@@ -9,7 +8,7 @@ import { bytes, type DefineCase, grpcCases, prefix } from './support/ops.ts';
 compatSuite('watcher lifecycle', [], (compat) => {
   defineIds(grpcCases(compat));
   defineCompaction(grpcCases(compat));
-  compat('a progress notification never precedes undelivered events', inFull, (target) =>
+  compat('a progress notification never precedes undelivered events', (target) =>
     withClients(target, async (clients) => {
       const base = await clients.revision();
       const value = Buffer.alloc(20_000, 'v');

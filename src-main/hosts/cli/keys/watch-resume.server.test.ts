@@ -81,7 +81,7 @@ describe.each<[string, ClusterOptions | undefined]>([
   ['Raftdeck', {}],
   ['the installed etcd', hasEtcd ? { engine: 'etcd' } : undefined],
   ['etcd 3.7', newest === undefined ? undefined : { engine: 'etcd', command: [newest] }],
-])('keys watch --resume on %s', (_, options) => {
+])('keys watch --resume on %s', (name, options) => {
   const test = it.skipIf(options === undefined);
   const start = () => scene(options ?? {});
 

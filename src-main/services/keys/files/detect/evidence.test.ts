@@ -177,22 +177,17 @@ describe('a long file whose last line decides', () => {
 });
 
 describe('the import of a large file', () => {
-  it(
-    'accepts its own export, however well it is compressed',
-    inFull,
-    () => {
-      const { write } = keyWriter('jsonl', Buffer.alloc(0));
-      const value = Buffer.alloc(2 ** 20, 'x');
-      const members = Array.from({ length: 66 }, (_, i) => {
-        const key = Buffer.from(`/k${i}`);
-        return gzipSync(
-          write([{ key, value, lease: 0n, createRevision: 2, modRevision: 2, version: 1 }]),
-        );
-      });
-      expect(read(Buffer.concat(members))).toMatchObject({ count: 66, faults: [] });
-    },
-    60_000,
-  );
+  it('accepts its own export, however well it is compressed', inFull, () => {
+    const { write } = keyWriter('jsonl', Buffer.alloc(0));
+    const value = Buffer.alloc(2 ** 20, 'x');
+    const members = Array.from({ length: 66 }, (_, i) => {
+      const key = Buffer.from(`/k${i}`);
+      return gzipSync(
+        write([{ key, value, lease: 0n, createRevision: 2, modRevision: 2, version: 1 }]),
+      );
+    });
+    expect(read(Buffer.concat(members))).toMatchObject({ count: 66, faults: [] });
+  });
 
   it('reads a long YAML map in parts, with aliases and line numbers', () => {
     const entries = Array.from({ length: 600 }, (_, i) => `k${i}:\n- ${'x'.repeat(1_000)}\n`);

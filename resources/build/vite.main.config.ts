@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { defineConfig, type Plugin, transformWithOxc, type UserConfig } from 'vite';
+import { sharedChunks } from './shared-chunks.ts';
 import { workers } from './workers.ts';
 
 const PRELOAD = 'src-main/hosts/electron/preload.cts';
@@ -68,7 +69,7 @@ const PROGRAMS: Record<string, { plugins: Plugin[]; input: Record<string, string
     input: { main: 'src-main/start/node.ts', node: 'src-main/node/main.ts' },
   },
   cli: {
-    plugins: [commonJs, builtNode, quickAddresses, testingTypes],
+    plugins: [commonJs, builtNode, quickAddresses, testingTypes, sharedChunks],
     input: {
       cli: 'src-main/hosts/cli/main.ts',
       testing: 'src-main/hosts/testing/index.ts',

@@ -3,7 +3,8 @@
  * the same from 3.4 to 3.7, although their status codes differ.
  */
 
-import { status as GrpcStatus, type ServiceError } from '@grpc/grpc-js';
+import type { ServiceError } from '@grpc/grpc-js';
+import { Status as GrpcStatus } from '@grpc/grpc-js/build/src/constants.js';
 import type { Text } from '#base/message.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { remoteMessage } from '#messages/remote.ts';

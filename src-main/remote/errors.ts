@@ -1,6 +1,7 @@
 /** The error of a failed call, and the questions that callers ask about it. */
 
-import { status as GrpcStatus, type ServiceError } from '@grpc/grpc-js';
+import type { ServiceError } from '@grpc/grpc-js';
+import { Status as GrpcStatus } from '@grpc/grpc-js/build/src/constants.js';
 import { CodedError, errorText } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';

@@ -1,6 +1,5 @@
 import { DIAGNOSIS_CALLS } from '#contract/diagnosis/diagnosis.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
-import { comparisonOf } from './compare-data.ts';
 import { seriesOf } from './series.ts';
 import type { UpgradedCluster } from './upgrade-check.ts';
 
@@ -16,7 +15,10 @@ export function diagnosisHandlers(
         const diagnosed = cluster({ clusterId });
         // The storage's tool forecasts when the database will be full.
         if (plan.depth === 'full') await diagnosed.equipped();
-        const compare = comparisonOf(diagnosed, hash === true, signal);
+        const compare = async (leftMs: number) => {
+          const { comparisonOf } = await import('./compare-data.ts');
+          await comparisonOf(diagnosed, hash === true, signal)(leftMs);
+        };
         return diagnosed.monitor.examine({ ...plan, signal, ...(hash !== false && { compare }) });
       },
       'diagnosis.upgrade': async (input, { signal }) => {

@@ -29,7 +29,7 @@ import {
   selectCluster,
 } from './selection.ts';
 import type { SnapshotFlags } from './snapshot.ts';
-import { type StoreFlags, storeAccess } from './store.ts';
+import type { StoreFlags } from './store.ts';
 
 // A get or a put on a saved cluster needs only the static imports of this file.
 const operationLists = () => import('./operation-lists.ts');
@@ -113,6 +113,7 @@ async function connect<T>(
   const dialDeadlineMs = flags.dialTimeout && performance.now() + flags.dialTimeout;
   const command = { flags, output, work, dialDeadlineMs };
   if (flags.endpoints !== undefined && productOf(flags.endpoints) !== undefined) {
+    const { storeAccess } = await import('./store.ts');
     const access = storeAccess(flags.endpoints, flags);
     // A store cannot be written, so it has no operations to keep.
     const connection = { access, protectedAs: undefined };

@@ -10,6 +10,7 @@ import { skipSyncsIn } from '#base/fs/atomic-file.ts';
 import { isDistinctFrom } from '#common/clusters/distinct.ts';
 import { type AccessInput, MAX_TIMEOUT_SECONDS } from '#contract/clusters/profiles.ts';
 import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summary.ts';
+import { STAGING_FOLDER } from '#services/keys/bulk/staging-folder.ts';
 import { ScratchFolder } from '#services/shared/scratch-folder.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { ContractClient } from '../../control/client.ts';
@@ -136,7 +137,6 @@ export async function inTemporaryFolder<T>(
 ): Promise<T> {
   const scratch = await new ScratchFolder().create().catch(async (error: unknown) => {
     if (operationsDir === undefined) throw error;
-    const { STAGING_FOLDER } = await import('#services/keys/bulk/import-staging.ts');
     const parent = join(operationsDir, STAGING_FOLDER);
     await mkdir(parent, { recursive: true, mode: 0o700 });
     return new ScratchFolder(parent).create();

@@ -11,9 +11,8 @@ import { ScratchFolder } from '../../shared/scratch-folder.ts';
 import { readInThread } from '../files/file-reader.ts';
 import type { ReadFile } from '../files/read-file.ts';
 import { nameOf } from '../key-lookup.ts';
+import { STAGING_FOLDER } from './staging-folder.ts';
 import { explainWriteError } from './write-error.ts';
-
-export const STAGING_FOLDER = 'staged';
 
 /** How to parse the file. Without `format`, the format is detected from the content. */
 export interface ReadingChoice {

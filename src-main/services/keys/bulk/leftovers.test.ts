@@ -6,8 +6,9 @@ import { silentLogger } from '#base/logger.ts';
 import { leaveKilledGuard } from '#base/testing/killed-guard.ts';
 import { ScratchFolder } from '../../shared/scratch-folder.ts';
 import { newFolder } from '../../testing/bulk.ts';
-import { ImportStaging, STAGING_FOLDER } from './import-staging.ts';
+import { ImportStaging } from './import-staging.ts';
 import { sweepLeftovers } from './leftovers.ts';
+import { STAGING_FOLDER } from './staging-folder.ts';
 
 describe.each([
   'operations/prod',

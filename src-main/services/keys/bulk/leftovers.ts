@@ -9,8 +9,8 @@ import {
   isScratchName,
   sweepScratchFolders,
 } from '../../shared/scratch-folder.ts';
-import { STAGING_FOLDER } from './import-staging.ts';
 import { findClaimant, listsBelow, namesIn, pathsIn } from './operation-claim.ts';
+import { STAGING_FOLDER } from './staging-folder.ts';
 
 /** Call this at startup. It skips the files of running processes. Failures are only logged. */
 export async function sweepLeftovers(dataDir: string, logger: Logger): Promise<void> {

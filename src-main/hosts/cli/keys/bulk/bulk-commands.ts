@@ -9,7 +9,7 @@ import { hasSecondCluster } from '../../target/two-clusters.ts';
 import { formatBytes, keyArgument, parseArgument } from '../escaping.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
 import { type ScopeFlags, scopeOf } from '../scope.ts';
-import { type CopyAcrossFlags, copyAcross } from './copy-across.ts';
+import type { CopyAcrossFlags } from './copy-across.ts';
 import { countKeys, runOperation } from './operation.ts';
 import {
   listsAllKeys,
@@ -21,6 +21,9 @@ import {
 } from './plan-report.ts';
 import { StatusLine } from './status-line.ts';
 
+/** It needs gRPC, which the other bulk commands do not if the app is open. */
+const loadAcross = () => import('./copy-across.ts');
+
 export interface BulkFlags extends ClusterFlags, ScopeFlags, PlanFlags {
   yes?: true;
 }
@@ -31,7 +34,7 @@ export interface RenameFlags extends BulkFlags, CopyAcrossFlags {
   overwrite?: true;
 }
 
-export function renameKeys(
+export async function renameKeys(
   kind: 'copy' | 'move',
   args: readonly string[],
   flags: RenameFlags,
@@ -47,7 +50,7 @@ export function renameKeys(
       throw new UsageError('no destination was given', 'add --to, --to-cluster or --to-endpoints');
     if (flags.from !== undefined) throw new UsageError('--from was given without --to', 'add --to');
     if (named === null) throw nothingNamed();
-    return copyAcross(
+    return (await loadAcross()).copyAcross(
       { scope: named, from: new Uint8Array(), to: new Uint8Array() },
       flags,
       output,
@@ -62,7 +65,8 @@ export function renameKeys(
   if (isCreateOnly && kind === 'move') throw nothingNamed();
   const scope: BulkScope = named ?? { kind: 'prefix', prefix: from };
   const to = parseArgument(flags.to, flags);
-  if (isAcross) return copyAcross({ scope, from, to }, { ...flags, isCreateOnly }, output);
+  if (isAcross)
+    return (await loadAcross()).copyAcross({ scope, from, to }, { ...flags, isCreateOnly }, output);
   const action: BulkAction = { kind, from, to, replace: flags.overwrite === true };
   if (action.kind === 'copy' && flags.includeLeased) action.includesLeased = true;
   return changeKeys(scope, action, { ...flags, isCreateOnly }, output);

@@ -7,6 +7,14 @@ export const historyMessage = defineMessages('history', {
     zh: '服务器未能及时回放历史',
   },
   timeoutHint: { en: 'Try again, or enter a longer prefix.', zh: '请重试，或输入更长的前缀。' },
+  wentBack: {
+    en: 'the cluster went back from revision {from} to {to} while its history was read',
+    zh: '读取历史期间，集群从修订版本 {from} 回退到了 {to}',
+  },
+  wentBackHint: {
+    en: 'Check whether it was restored or replaced, and list its changes again.',
+    zh: '请检查集群是否已被恢复或替换，然后重新列出其更改。',
+  },
   busyHint: { en: 'Try again when the cluster is less busy.', zh: '请在集群负载较低时重试。' },
   replayCompacted: {
     en: 'the history was compacted while it was being read',

@@ -22,7 +22,6 @@ const UNGUARDED = {
   'backups.run': 'The user starts it, and the size of the database is its estimate.',
   'diagnosis.run': 'It compares hashes only in a small database, or on request.',
   'diagnosis.upgrade': 'It downloads only small databases, or any on request.',
-  'history.netPage': 'It lists keys without values, in bounded pages, instead of a refused replay.',
   'history.otherKeys': 'It reports an unknown count instead of an expensive replay or a long list.',
   'leases.choices': 'etcd lists the IDs of all leases in one response.',
   'storage.hashes': 'The user starts it, and each member hashes its store in one request.',

@@ -177,8 +177,8 @@ describe.skipIf(ETCD === undefined)('the cost of', inFull, () => {
 
   for (const read of READS) {
     const cost = DECLARED_COSTS.get(read.name) as Cost;
-    it(`${read.name} is ${cost}`, () =>
-      expectCost(read.name, cost, (store) => measureRead(read, store)));
+    const { method: name = read.name } = read;
+    it(`${name} is ${cost}`, () => expectCost(name, cost, (store) => measureRead(read, store)));
   }
 
   for (const command of READING_COMMANDS) {

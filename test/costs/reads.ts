@@ -22,6 +22,8 @@ export interface Scene {
 
 export interface Read {
   name: CallName | StreamName;
+  /** Names another method of the same read, which has only the declared cost. */
+  method?: string;
   run(scene: Scene): Promise<unknown>;
 }
 
@@ -178,7 +180,13 @@ export const READS: Read[] = [
   stream('compare.obstacles', { scope }),
   stream('compare.rows', (scene) => ({ scope, ...newest(scene) })),
   call('history.page', { filter, ifExpensive: 'refuse' }),
-  call('history.netPage', (scene) => ({ filter, upTo: newest(scene).revision })),
+  {
+    ...call('history.page', (scene) => {
+      const { revision } = newest(scene);
+      return { filter, upTo: revision, listedAt: revision };
+    }),
+    method: 'history.page of net changes',
+  },
   call('history.entry', (scene) => ({ filter, ...newest(scene) })),
   call('history.otherKeys', (scene) => ({ filter, ...newest(scene) })),
   call('history.summaries', (scene) => ({ changes: [edit(scene)] })),

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { CompareSummary } from '../compare/compare.ts';
 import { type Calls, gives } from '../define.ts';
+import type { ContractError } from '../errors.ts';
 import { decodesKeys, inCluster, keyBytes, nonEmptyKey, revision, searchWords } from '../fields.ts';
 import { type BulkProgress, bulkId, stays, type UndoCheck } from '../keys/bulk.ts';
 import type { HistoryBounds } from '../keys/past.ts';
@@ -98,7 +99,11 @@ const reverted = {
 };
 
 export const HISTORY_CALLS = {
-  /** Returns the newest entries after revision `after` and up to `upTo`, which defaults to the current revision. */
+  /**
+   * Returns the newest entries after revision `after` and up to `upTo`, which defaults to the current revision. Where a
+   * replay is expensive, they are net changes: the last write of each key, the earlier versions of rarely written keys,
+   * and the deletions. The deletion of a key that was created after revision `after` may then be missing.
+   */
   'history.page': {
     input: inCluster({
       filter,
@@ -108,45 +113,29 @@ export const HISTORY_CALLS = {
       upTo: revision.optional(),
       /** The compact revision of an earlier page, which saves the search for it. */
       compactedAt: revision.default(0),
-      /** The page is full with this many entries. */
+      /** The newest revision of an earlier page. The call fails with `history.wentBack` if the cluster is now below it. */
+      newest: revision.optional(),
+      /** A replayed page is full with this many entries. */
       limit: z.number().int().min(1).max(MAX_PAGE_ENTRIES).optional(),
       namesAll,
       /** Lets a slow page end with its first entries, before it is full. */
       mayEndEarly: z.boolean().optional(),
       /**
-       * The page ends before the revisions that are expensive to read, and fails only if it starts with them. A replay
-       * also counts as expensive if its range proves busy, because `history.netPage` is quicker then.
+       * A page ends before the revisions that are expensive to replay, or whose range proves busy. This decides what a page
+       * does that starts with them: it lists net changes, or fails with Expensive. `once` replays all revisions.
        */
-      ifExpensive,
+      ifExpensive: z.enum(['net', 'refuse', 'once']).default('net'),
+      /** Continues the net changes of the page that ended at this revision, so that no key is listed again. */
+      listedAt: revision.optional(),
+      /**
+       * A full page of net changes continues up to this many entries if it has no gap, so that each of its revisions lists
+       * one key. Every such page counts and sorts all keys, which makes small pages expensive for a caller that reads them all.
+       */
+      maxRun: z.number().int().min(1).max(MAX_NET_RUN).optional(),
     }),
     output: gives<HistoryPage>(),
     effect: 'read',
     // A filter that few changes pass reads further back, for as long as that is cheap.
-    cost: 'store',
-    needs: 'history',
-  },
-  /**
-   * Like `history.page` without a replay. It lists the last write of each key, the earlier versions of rarely written
-   * keys, and the deletions. The deletion of a key that was created after revision `after` may be missing.
-   */
-  'history.netPage': {
-    input: inCluster({
-      filter,
-      search: search.optional(),
-      after: revision.default(0),
-      upTo: revision,
-      /** The `upTo` of the first page. Keys that were written again by then are not listed again. */
-      listedAt: revision.optional(),
-      /**
-       * A full page continues up to this many entries if it has no gap, so that each of its revisions lists one key.
-       * Every page counts and sorts all keys, which makes small pages expensive for a caller that reads them all.
-       */
-      maxRun: z.number().int().min(1).max(MAX_NET_RUN).optional(),
-      namesAll,
-      compactedAt: revision.default(0),
-    }),
-    output: gives<HistoryPage>(),
-    effect: 'read',
     cost: 'store',
     needs: 'history',
   },
@@ -306,7 +295,7 @@ export interface HistoryEntry {
   folder?: Uint8Array;
   /** The bytes that all keys start with. It is absent for a single change. */
   prefix?: Uint8Array;
-  /** The entry is from `history.netPage`, so it may lack keys. `history.entry` has all of them. */
+  /** The entry is a net change, so it may lack keys. `history.entry` has all of them. */
   isNet?: true;
   /** One of its keys may have earlier writes that the net changes do not list, although they are in their span. */
   hidesEarlier?: true;
@@ -344,6 +333,8 @@ export interface HistoryPage extends RevisionSpan, HistoryBounds {
   unsearched?: number;
   /** The page is not full, but the revisions before it may be expensive to replay. */
   isBeforeExpensive?: true | undefined;
+  /** Set for the first page of net changes: why it was not replayed, with the estimated cost. */
+  refusal?: ContractError;
   /** When the page's oldest revision was first seen, if that is known. */
   reachesMs?: number | undefined;
 }

@@ -1,7 +1,6 @@
 import type { HistoryPage } from '#contract/history/history.ts';
 import { HISTORY_CALLS, HISTORY_STREAMS } from '#contract/history/history.ts';
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
-import { replayPolicy } from '../keys/revisions/replay-policy.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
@@ -9,11 +8,11 @@ import type { ClusterAccess } from '../users/access.ts';
 import { readEntry } from './changed-keys.ts';
 import { readValues } from './entry.ts';
 import { matchChanges } from './matches.ts';
-import { readNetPage } from './net/net-page.ts';
 import { describeOperation, journaledValues } from './operation-history.ts';
 import { findOtherChanges } from './other-keys.ts';
-import { type PageSource, readPage } from './page.ts';
+import type { PageSource } from './page.ts';
 import type { PreviewedKeys } from './previewed-keys.ts';
+import { readHistory } from './read-history.ts';
 import { checkRevert, revertChanges } from './revert.ts';
 import type { RevisionTimes } from './revision-times.ts';
 import { readSummaries } from './summaries.ts';
@@ -36,9 +35,7 @@ export function historyHandlers(
     declared: { ...HISTORY_CALLS, ...HISTORY_STREAMS },
     calls: {
       'history.page': (input, { signal }) =>
-        withTimes(readPage(cluster(input), input, signal, replayPolicy(input)), knownTimes(input)),
-      'history.netPage': (input, { signal }) =>
-        withTimes(readNetPage(cluster(input), input, signal), knownTimes(input)),
+        withTimes(readHistory(cluster(input), input, signal), knownTimes(input)),
       'history.entry': (input, { signal }) => readEntry(cluster(input), input, signal),
       'history.otherKeys': (input, { signal }) => findOtherChanges(cluster(input), input, signal),
       'history.revertKeys': (input, { signal }) =>

@@ -36,7 +36,8 @@ describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
     enableAuth((...args) => scene.ctl(...args));
     await scene.connect({ user: { name: 'somebody', password: 'word' } });
     const read = (prefix: string) =>
-      scene.client.call('history.netPage', {
+      scene.client.call('history.page', {
+        listedAt: 8,
         clusterId: scene.clusterId,
         filter: below(prefix),
         upTo: 8,

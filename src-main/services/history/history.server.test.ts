@@ -42,6 +42,17 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     removeDir(dataDir);
   });
 
+  it('fails if the cluster is below the revision of an earlier page', async () => {
+    const filter = { prefix: bytes('/'), isKey: false, onlyDeletions: false };
+    const { newest } = await client.call('history.page', { clusterId, filter });
+    await client.call('history.page', { clusterId, filter, newest });
+    await expect(
+      client.call('history.page', { clusterId, filter, newest: newest + 1 }),
+    ).rejects.toMatchObject({
+      messageRef: { id: 'history.wentBack' },
+    });
+  });
+
   /** Reads a page and then its summaries, as the view does. */
   async function page(filter: HistoryFilter, span = {}) {
     const read = await client.call('history.page', { clusterId, filter, ...span });

@@ -1,5 +1,4 @@
 /** Reads the unselected changes around a selection, whatever the caller's filter and search leave out. */
-import { CodedError } from '#base/errors.ts';
 import { gapsOf, MAX_PAUSE, MIN_RUN_ENTRIES, PACE_FACTOR } from '#common/changes/run-rules.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import {
@@ -23,8 +22,8 @@ import {
 import { readValues } from './entry.ts';
 import { isSameValue } from './key-revert.ts';
 import { listedRanges, rangeOfFilter, readableUnder } from './listed-ranges.ts';
-import { readNetPage } from './net/net-page.ts';
-import { type PageSource, readPage } from './page.ts';
+import type { PageSource } from './page.ts';
+import { isExpensive, readHistory } from './read-history.ts';
 
 /** The keys outside a filter are listed only up to this number, because the user has not asked for them. */
 export const MAX_OTHER_KEYS = 25_000;
@@ -169,19 +168,16 @@ async function readEntries(
   const filter = readableUnder(keyOf(folder));
   const entries: HistoryEntry[] = [];
   const after = Math.max(1, span.after);
+  const rules = { limit: MAX_PAGE_ENTRIES, maxRun: MAX_NET_RUN, ifExpensive: 'net' } as const;
+  const mayList = async () => {
+    const listing = new KeyListing(source.etcd, await listedRanges(source, filter), signal);
+    return !maxKeys || (await listing.count(rangeOfFilter(filter), 0)) <= maxKeys;
+  };
   for (let upTo = span.upTo, compactedAt = 0; upTo > Math.max(after, compactedAt);) {
-    const input = { clusterId: '', filter, after, upTo, compactedAt };
-    const policy = { refuses: true, stopsIfCut: true };
-    const page = await readPage(
-      source,
-      { ...input, limit: MAX_PAGE_ENTRIES },
-      signal,
-      policy,
-    ).catch(async (error: unknown) => {
-      if (!(error instanceof CodedError && error.code === 'Expensive')) throw error;
-      const listing = new KeyListing(source.etcd, await listedRanges(source, filter), signal);
-      if (maxKeys && (await listing.count(rangeOfFilter(filter), 0)) > maxKeys) return null;
-      return readNetPage(source, { ...input, maxRun: MAX_NET_RUN }, signal);
+    const input = { clusterId: '', filter, after, upTo, compactedAt, ...rules };
+    const page = await readHistory(source, input, signal, mayList).catch((error: unknown) => {
+      if (isExpensive(error)) return null;
+      throw error;
     });
     if (page === null) return undefined;
     entries.push(...page.entries.filter(({ revision }) => !selected.has(revision)));

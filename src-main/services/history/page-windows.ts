@@ -24,7 +24,9 @@ const WINDOWS = [PAGE_ENTRIES, 2_000, 10_000, 40_000];
 /** All revisions before these are one window, which takes a single round if the range is quiet. */
 const RECENT_REVISIONS = 12_100;
 
-export interface PageQuery extends CallParsed<'history.page'> {
+export type PageInput = Omit<CallParsed<'history.page'>, 'ifExpensive'>;
+
+export interface PageQuery extends PageInput {
   ranges: KeyRanges;
   policy: ReplayPolicy;
 }

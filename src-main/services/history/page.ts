@@ -1,5 +1,4 @@
 /** Pages backwards through the history. */
-import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryPage } from '#contract/history/history.ts';
 import { requestBounds } from '../keys/revisions/history-bounds.ts';
 import type { ReplayPolicy } from '../keys/revisions/replay-policy.ts';
@@ -7,7 +6,7 @@ import type { ValueDecoder } from '../values/value-decoder.ts';
 import { AllChanges } from './all-changes.ts';
 import { type HistorySource, replayChanges } from './events.ts';
 import { listedRanges } from './listed-ranges.ts';
-import { nextWindow, type PageQuery, refusePage } from './page-windows.ts';
+import { nextWindow, type PageInput, type PageQuery, refusePage } from './page-windows.ts';
 import { WindowSearch } from './window-search.ts';
 
 /** With `mayEndEarly`, a page that has entries reads no further window after this time. */
@@ -19,7 +18,7 @@ export interface PageSource extends HistorySource {
 
 export async function readPage(
   source: PageSource,
-  input: CallParsed<'history.page'>,
+  input: PageInput,
   signal: AbortSignal,
   policy: ReplayPolicy = {},
 ): Promise<HistoryPage> {

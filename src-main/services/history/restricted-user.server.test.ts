@@ -36,10 +36,12 @@ describe.each(SERVERS)('the history of a restricted user on %s', (_, options, co
       return { after, upTo };
     }
 
-    it.each(['history.page', 'history.netPage'] as const)(
+    it.each(['a replay', 'net changes'])(
       'covers all readable keys in %s, and only on request',
-      async (call) => {
-        const span = await stage();
+      async (method) => {
+        const call = 'history.page';
+        const staged = await stage();
+        const span = { ...staged, listedAt: method === 'net changes' ? staged.upTo : 0 };
         const currency = [expect.stringMatching(/ \/shared\/currency$/)];
         expect(describePage(await rig.call(call, { ...span, filter }))).toEqual([
           ['deleted /apps/orders/old', 'deleted /services/orders/old'],

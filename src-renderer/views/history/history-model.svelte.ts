@@ -16,7 +16,6 @@ import { equalBytes } from '#lib/bytes.ts';
 import { toHiddenKeys } from '#lib/hidden.ts';
 import { parseSearchWords } from '#lib/text/search-words.ts';
 import { EventLog, type NetPart, type PageReader } from './list/event-log.svelte.ts';
-import { type FolderQuery, readFolderPages } from './list/folder-changes.ts';
 import {
   type HistoryRow,
   mergeRows,
@@ -284,15 +283,8 @@ export class HistoryModel {
     return (await this.log?.readFurther(this.#longOwnSpans)) ?? false;
   }
 
-  /** Reads a span of the net changes again for one folder, and lists the changes that were missing. */
   async rereadNet(folder: Uint8Array, span: RevisionSpan, signal: AbortSignal): Promise<void> {
-    const { client, clusterId, log } = this;
-    const filter = { ...this.filter, prefix: new Uint8Array(folder) };
-    const netSpan = { ...span, upTo: Math.min(span.upTo, log?.net?.upTo ?? 0) };
-    const query = { clusterId, filter, search: this.#search };
-    for await (const page of readFolderPages(client, query, netSpan, signal)) {
-      log?.addMissed(page.entries);
-    }
+    await this.log?.rereadNet({ ...this.filter, prefix: new Uint8Array(folder) }, span, signal);
   }
 
   async replayAll(): Promise<void> {
@@ -310,10 +302,6 @@ export class HistoryModel {
     return since === 'visit' || since in AGES_MS ? null : { revision: Number(since), atMs: null };
   }
 
-  get #search(): FolderQuery['search'] {
-    return { words: this.words, decodesKeys: true, ...toHiddenKeys(this.query.hidden) };
-  }
-
   get #longOwnSpans(): RevisionSpan[] {
     return this.#matchingOwn.flatMap(({ spans }) => spans).filter(isLong);
   }
@@ -324,10 +312,7 @@ export class HistoryModel {
     this.log = log;
     await log.open(span?.upTo);
     const lacks = (revision: number) =>
-      log.error === null &&
-      !log.isReplaced &&
-      log.end === 'unread' &&
-      revision <= (log.shown?.after ?? 0);
+      log.error === null && log.end === 'unread' && revision <= (log.shown?.after ?? 0);
     while (span !== null && lacks(span.after + 1) && !log.isFull) await this.readOlder();
     if (selected > Math.max(since, log.shown?.compactedAt ?? 0) && lacks(selected))
       await log.open(selected);
@@ -336,18 +321,10 @@ export class HistoryModel {
 
   #createReader(): PageReader {
     const { client, clusterId, filter } = this;
-    const { signal } = this.#abort;
-    const input = { clusterId, filter, search: this.#search };
-    return {
-      replay: (span, isAgreed, stop) => {
-        const ifExpensive = isAgreed ? 'once' : 'refuse';
-        return client.call(
-          'history.page',
-          { ...input, ...span, ifExpensive },
-          { signal: stop === undefined ? signal : AbortSignal.any([signal, stop]) },
-        );
-      },
-      net: (span) => client.call('history.netPage', { ...input, ...span }, { signal }),
+    const search = { words: this.words, decodesKeys: true, ...toHiddenKeys(this.query.hidden) };
+    return (part, stop) => {
+      const signal = AbortSignal.any([this.#abort.signal, ...(stop ? [stop] : [])]);
+      return client.call('history.page', { clusterId, filter, search, ...part }, { signal });
     };
   }
 

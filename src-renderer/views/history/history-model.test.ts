@@ -28,7 +28,8 @@ it('makes no request until the revision changes', async () => {
 
 it('continues with net changes without asking, and replays every change on request', async () => {
   const { fake, model: other } = await open();
-  const expensive = new ContractCallError('Expensive', 'too much');
+  const refusal = { code: 'Expensive', message: 'too much' } as const;
+  const net = { revision: 600, isNet: true, counts: { created: 0, changed: 1, deleted: 0 } };
   const pageOf = (after: number, upTo: number, entries: object[]) => ({
     newest: 900,
     compactedAt: 0,
@@ -40,16 +41,14 @@ it('continues with net changes without asking, and replays every change on reque
   fake.answer('history.page', ({ upTo = 900, ifExpensive }) => {
     if (upTo === 900)
       return { ...pageOf(800, 900, [{ revision: 900 }]), isBeforeExpensive: true as const };
-    if (ifExpensive !== 'once') throw expensive;
+    if (ifExpensive !== 'once') return { ...pageOf(1, upTo, [net]), refusal };
     return pageOf(1, upTo, [{ revision: 600 }, { revision: 500 }]);
   });
-  const net = { revision: 600, isNet: true, counts: { created: 0, changed: 1, deleted: 0 } };
-  fake.answer('history.netPage', ({ upTo }) => pageOf(1, upTo, [net]));
   const model = new HistoryModel(other.operations, queryOf({}));
   const ids = () => model.rows.map(({ id }) => id);
   await model.start({ nowMs: 0, visit: null, span: null, selected: 0 });
   expect([ids(), model.error]).toEqual([['900', '600'], null]);
-  expect(model.log?.net).toEqual({ upTo: 800, refusal: expensive });
+  expect(model.log?.net).toEqual({ upTo: 800, refusal: ContractCallError.from(refusal) });
   await model.replayAll();
   expect([ids(), model.log?.net]).toEqual([['900', '600', '500'], null]);
 });

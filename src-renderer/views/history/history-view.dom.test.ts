@@ -1,6 +1,5 @@
 import type { Component } from 'svelte';
 import { expect, onTestFinished, test } from 'vitest';
-import { ContractCallError } from '#api/client.ts';
 import { ChangeFilter } from '#common/changes/change-filter.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
@@ -97,10 +96,10 @@ test('an empty list of net changes offers the replay, which finds the change', a
   const empty = { newest: 900, compactedAt: 0, isConfirmed: true, after: 1, entries: [] };
   const changes = [{ key: utf8Encode('/sale'), kind: 'deleted' as const, revision: 5 }];
   const counts = { created: 0, changed: 0, deleted: 1 };
-  fake.answer('history.netPage', ({ upTo }) => ({ ...empty, upTo }));
+  const refusal = { code: 'Expensive', message: 'too much' } as const;
   fake.answer('history.page', ({ upTo = 900, ifExpensive }) => {
     if (upTo === 900) return { ...empty, after: 800, upTo, isBeforeExpensive: true as const };
-    if (ifExpensive !== 'once') throw new ContractCallError('Expensive', 'too much');
+    if (ifExpensive !== 'once') return { ...empty, upTo, refusal };
     return {
       ...empty,
       upTo,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { HistoryEntry } from '#contract/history/history.ts';
+import { historyMessage } from '#messages/history.ts';
 import { EventLog, MAX_ENTRIES, type PageReader, REPLAY_STEP } from './list/event-log.svelte.ts';
 import { mergeRows } from './list/rows.ts';
 import { Visits } from './visits.ts';
@@ -15,16 +16,16 @@ function entryAt(revision: number): HistoryEntry {
   };
 }
 
-function logOf(replay: PageReader['replay'], since: number) {
-  return new EventLog({ replay, net: () => Promise.reject(new Error('unexpected')) }, since);
-}
-
 /** Opens a log on a store that has an entry at every revision, and pages of 100. */
 async function openLog(newest: number, compactedAt = 0, since = 0) {
   const store = { newest, compactedAt };
-  const log = logOf(async (wanted) => {
+  const log = new EventLog(async (wanted) => {
+    if (store.newest < (wanted.newest ?? 0)) {
+      const { text, ref } = historyMessage('wentBack', { from: newest, to: store.newest });
+      throw new ContractCallError('FailedPrecondition', text, null, { messageRef: ref });
+    }
     const upTo = wanted.upTo ?? store.newest;
-    const after = Math.min(upTo, Math.max(upTo - 100, wanted.after, compactedAt, 1));
+    const after = Math.min(upTo, Math.max(upTo - 100, wanted.after ?? 0, compactedAt, 1));
     const entries = Array.from({ length: upTo - after }, (_, i) => entryAt(upTo - i));
     return { ...store, after, upTo, entries, isConfirmed: true };
   }, since);
@@ -73,7 +74,7 @@ describe('the event log', () => {
 
   it('never dates an older entry after a newer one', async () => {
     const timesMs = [2_000, 3_000, 1_000];
-    const log = logOf(async ({ upTo = 9 }) => {
+    const log = new EventLog(async ({ upTo = 9 }) => {
       const entries = [{ ...entryAt(upTo), atMs: timesMs.shift() ?? null }];
       return { newest: 9, compactedAt: 0, after: upTo - 1, upTo, entries, isConfirmed: true };
     }, 0);
@@ -103,23 +104,24 @@ describe('an expensive history', () => {
     });
     const pending: { resolve(): void; reject(error: unknown): void }[] = [];
     const netSpans: number[][] = [];
-    const replay: PageReader['replay'] = async ({ after, upTo }, isAgreed, signal) => {
+    const replay: PageReader = async ({ after = 0, upTo, listedAt, ifExpensive }, signal) => {
       if (upTo === undefined && after === 0) return pageOf(19_900, 20_000, [entryAt(20_000)]);
-      if (upTo !== undefined && !isAgreed) throw new ContractCallError('Expensive', 'too much');
+      if (upTo !== undefined && ifExpensive !== 'once') return net(upTo, listedAt);
       await new Promise<void>((resolve, reject) => {
         pending.push({ resolve, reject });
         signal?.addEventListener('abort', () => reject(signal.reason));
       });
       return upTo === undefined ? pageOf(after, after, []) : pageOf(after, upTo, [entryAt(upTo)]);
     };
-    const net: PageReader['net'] = async (span) => {
-      netSpans.push([span.upTo, span.listedAt]);
+    const net = (upTo: number, listedAt?: number) => {
+      netSpans.push([upTo, listedAt ?? upTo]);
       const entries = [1, 8_000].map(
-        (age): HistoryEntry => ({ ...entryAt(span.upTo - age), isNet: true }),
+        (age): HistoryEntry => ({ ...entryAt(upTo - age), isNet: true }),
       );
-      return pageOf(span.upTo - 9_000, span.upTo, entries);
+      const refusal = { code: 'Expensive', message: 'too much' } as const;
+      return { ...pageOf(upTo - 9_000, upTo, entries), ...(!listedAt && { refusal }) };
     };
-    const log = new EventLog({ replay, net }, 0);
+    const log = new EventLog(replay, 0);
     await log.open();
     const revisions = () => log.shown?.entries.map(({ revision }) => revision);
     return { log, pending, netSpans, revisions };

@@ -97,7 +97,9 @@ it.skipIf(!hasEtcd)(
     await expect(client.call('history.page', { ...guarded, ...older })).rejects.toMatchObject({
       code: 'Expensive',
     });
-    const agreed = await client.call('history.page', { clusterId: id, ...older });
+    const net = await client.call('history.page', { clusterId: id, ...older });
+    expect(net.refusal?.code).toBe('Expensive');
+    const agreed = await client.call('history.page', { ...guarded, ...older, ifExpensive: 'once' });
     expect(agreed.entries).toMatchObject([{ revision: 3 }]);
 
     const refused = client.open('watch.open', {

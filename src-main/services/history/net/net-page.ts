@@ -3,7 +3,6 @@
  * and counts of keys, so their cost grows with the number of keys, and not with the number or the size of the writes.
  */
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
-import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryPage, RevisionSpan } from '#contract/history/history.ts';
 import type { HistoryBounds } from '#contract/keys/past.ts';
 import { historyBounds } from '../../keys/revisions/history-bounds.ts';
@@ -20,6 +19,7 @@ import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { EMPTY_REVISION, isCompacted } from '../entry.ts';
 import type { HistorySource } from '../events.ts';
 import { listedRanges, rangeOfFilter } from '../listed-ranges.ts';
+import type { PageInput } from '../page-windows.ts';
 import { divideRewrittenKeys, readEarlierVersions } from './earlier-versions.ts';
 import { MAX_SEARCHED_CHANGES, type NetRevision, searchRevisions } from './net-search.ts';
 import { findRunStart, sampleRun } from './runs.ts';
@@ -38,7 +38,7 @@ export interface NetSource extends Omit<HistorySource, 'values' | 'growth'> {
   values: Pick<ValueDecoder, 'createFilter'>;
 }
 
-type NetInput = CallParsed<'history.netPage'>;
+type NetInput = PageInput & { upTo: number };
 
 export async function readNetPage(
   source: NetSource,

@@ -1,10 +1,16 @@
-import { isExpensive } from '#api/errors.ts';
-import type { HistoryEntry, HistoryPage, RevisionSpan } from '#contract/history/history.ts';
+import { asCallError, ContractCallError } from '#api/errors.ts';
+import type { CallInput } from '#contract/calls.ts';
+import type {
+  HistoryEntry,
+  HistoryFilter,
+  HistoryPage,
+  RevisionSpan,
+} from '#contract/history/history.ts';
 
 export const MAX_ENTRIES = 1_000;
 /** The list grows to this size for the changes of a run, which take one row. */
 export const MAX_RUN_ENTRIES = 20_000;
-export const MAX_PAGE_ENTRIES = 1_000;
+const MAX_PAGE_ENTRIES = 1_000;
 /** A replayed page with fewer entries does not fill the view, so the net changes before it are read immediately. */
 const SCREEN_ENTRIES = 40;
 /** A full replay reads this many revisions with each request, so that little is lost if it fails or is stopped. */
@@ -12,21 +18,9 @@ export const REPLAY_STEP = 4_000;
 /** A full replay pauses once it has found this many entries. */
 const REPLAY_ENTRIES = 100;
 
-interface PageSpan {
-  after: number;
-  upTo?: number | undefined;
-  compactedAt: number;
-}
+type PagePart = Partial<CallInput<'history.page'>>;
 
-export interface PageReader {
-  /** Throws Expensive, unless `isAgreed`. */
-  replay(
-    span: PageSpan & { mayEndEarly: boolean; limit?: number | undefined },
-    isAgreed: boolean,
-    signal?: AbortSignal,
-  ): Promise<HistoryPage>;
-  net(span: PageSpan & { upTo: number; listedAt: number }): Promise<HistoryPage>;
-}
+export type PageReader = (part: PagePart, signal?: AbortSignal) => Promise<HistoryPage>;
 
 /** The revisions up to `upTo` are listed as net changes. */
 export interface NetPart {
@@ -36,8 +30,8 @@ export interface NetPart {
 }
 
 /**
- * A window on the server's history, without gaps and with about MAX_ENTRIES at most. It replays the newest revisions, and
- * continues with net changes where that is expensive. Older and newer pages are read independently of each other.
+ * A window on the server's history, without gaps and with about MAX_ENTRIES at most. Older and newer pages are read
+ * independently of each other.
  */
 export class EventLog {
   shown = $state.raw<HistoryPage | null>(null);
@@ -47,8 +41,6 @@ export class EventLog {
   isReadingNewer = $state(false);
   /** Set while the full replay that the user has requested is running. */
   replay = $state.raw<AbortController | null>(null);
-  /** The cluster's revision has decreased, so the entries belong to its former history. */
-  isReplaced = $state(false);
   /** Only the revisions above it are read. It may increase. */
   since = $state(0);
   #net = $state.raw<NetPart | null>(null);
@@ -66,6 +58,12 @@ export class EventLog {
   /** A poll does not clear the error of the user's request. */
   get error(): unknown {
     return this.#errors.older ?? this.#errors.newer;
+  }
+
+  /** The cluster's revision has decreased, so the entries belong to its former history. */
+  get isReplaced(): boolean {
+    const errors = Object.values(this.#errors).map(asCallError);
+    return errors.some(({ refs }) => refs.messageRef?.id === 'history.wentBack');
   }
 
   /** Null if all shown revisions were replayed. */
@@ -98,9 +96,7 @@ export class EventLog {
   /** Replaces the list with the page that ends at a revision, by default the current one. */
   open(upTo?: number): Promise<void> {
     return this.#readOlder(async () => {
-      const page = await this.#readPage(upTo);
-      if (!this.#isSameHistory(page, this.shown)) return;
-      this.shown = page;
+      this.shown = await this.#readPage(upTo);
       this.held = null;
     });
   }
@@ -128,8 +124,18 @@ export class EventLog {
     return (this.shown?.after ?? 0) < before;
   }
 
-  /** Adds the changes that the net changes have missed. They count as net changes, because they may lack keys. */
-  addMissed(entries: readonly HistoryEntry[]): void {
+  /** Reads a short span of the net changes again for one folder, which is more thorough, and adds the missing changes. */
+  async rereadNet(filter: HistoryFilter, span: RevisionSpan, signal: AbortSignal): Promise<void> {
+    const after = Math.max(1, span.after);
+    for (let upTo = Math.min(span.upTo, this.net?.upTo ?? 0); upTo > after;) {
+      const page = await this.#read({ filter, after, upTo, limit: MAX_PAGE_ENTRIES }, signal);
+      this.#addMissed(page.entries);
+      upTo = page.after <= page.compactedAt ? after : page.after;
+    }
+  }
+
+  /** The entries count as net changes, because they may lack keys. */
+  #addMissed(entries: readonly HistoryEntry[]): void {
     const { shown, net } = this;
     if (shown === null || net === null) return;
     const listed = new Set(shown.entries.map(({ revision }) => revision));
@@ -149,7 +155,7 @@ export class EventLog {
       this.replay = replay;
       const busy = this.shown?.entries.filter(mayHideWrites) ?? [];
       try {
-        for (let found = 0; found < REPLAY_ENTRIES && this.net !== null && !this.isReplaced;) {
+        for (let found = 0; found < REPLAY_ENTRIES && this.net !== null;) {
           found += await this.#replayStep(this.net, known, replay.signal);
         }
       } catch (error) {
@@ -167,7 +173,7 @@ export class EventLog {
    */
   async #relistNet(busy: readonly HistoryEntry[], known: readonly RevisionSpan[]): Promise<void> {
     const { shown, net } = this;
-    if (shown === null || net === null || this.isReplaced) return;
+    if (shown === null || net === null) return;
     if (!busy.some(({ revision }) => revision > net.upTo)) return;
     const entries = shown.entries.filter(({ revision }) => revision > net.upTo);
     this.shown = { ...shown, entries, after: net.upTo, reachesMs: undefined };
@@ -180,12 +186,10 @@ export class EventLog {
     if (newest === null || this.isReadingNewer) return 0;
     this.isReadingNewer = true;
     try {
-      // A newer page that ended early would leave a gap.
-      const span = { ...this.#spanAfter(Math.max(newest.upTo, this.since)), mayEndEarly: false };
-      const page = await this.#reader.replay(span, false);
-      if (this.#isSameHistory(page, newest)) {
-        this.held = this.held === null ? page : prepend(page, this.held);
-      }
+      // Net changes only follow the replayed ones, and a newer page that ended early would leave a gap.
+      const after = Math.max(newest.upTo, this.since);
+      const page = await this.#read({ after, ifExpensive: 'refuse' });
+      this.held = this.held === null ? page : prepend(page, this.held);
       this.#errors = { ...this.#errors, newer: null };
       return page.entries.length;
     } catch (error) {
@@ -234,9 +238,8 @@ export class EventLog {
   ): Promise<number> {
     const shown = this.shown as HistoryPage;
     const upTo = skipKnown(Math.min(net.upTo, shown.upTo), known);
-    const span = this.#spanAfter(Math.max(this.since, upTo - REPLAY_STEP));
-    const page = await this.#reader.replay({ ...span, upTo, mayEndEarly: true }, true, signal);
-    if (!this.#isSameHistory(page, shown)) return 0;
+    const after = Math.max(this.since, upTo - REPLAY_STEP);
+    const page = await this.#read({ after, upTo, mayEndEarly: true, ifExpensive: 'once' }, signal);
     const replayed = { ...shown, entries: shown.entries.filter(({ isNet }) => !isNet) };
     const rest = shown.entries.filter(({ isNet, revision }) => isNet && revision <= page.after);
     const both = concatenate(replayed, page);
@@ -258,32 +261,21 @@ export class EventLog {
   async #append(known: readonly RevisionSpan[], limit?: number): Promise<HistoryPage> {
     const shown = this.shown as HistoryPage;
     const page = await this.#readPage(skipKnown(shown.after, known), limit);
-    if (this.#isSameHistory(page, shown)) this.shown = concatenate(this.shown ?? shown, page);
+    this.shown = concatenate(this.shown ?? shown, page);
     return page;
   }
 
   async #readPage(upTo: number | undefined, limit?: number): Promise<HistoryPage> {
-    const span = { ...this.#spanAfter(this.since), upTo, limit, mayEndEarly: true };
-    if (upTo === undefined) return this.#reader.replay(span, false);
-    if (this.#net === null || this.#net.upTo < upTo) {
-      try {
-        return await this.#reader.replay(span, false);
-      } catch (refusal) {
-        if (!isExpensive(refusal)) throw refusal;
-        this.#net = { upTo, refusal };
-      }
-    }
-    return this.#reader.net({ ...this.#spanAfter(this.since), upTo, listedAt: this.#net.upTo });
+    const listedAt = this.#net?.upTo;
+    const page = await this.#read({ after: this.since, upTo, limit, listedAt, mayEndEarly: true });
+    if (page.refusal)
+      this.#net = { upTo: page.upTo, refusal: ContractCallError.from(page.refusal) };
+    return page;
   }
 
-  #spanAfter(after: number): PageSpan {
-    return { after, compactedAt: (this.held ?? this.shown)?.compactedAt ?? 0 };
-  }
-
-  /** Detects a replaced cluster. `known` is a page that had arrived before `page` was requested. */
-  #isSameHistory(page: HistoryPage, known: HistoryPage | null): boolean {
-    if (page.newest < (known?.newest ?? 0)) this.isReplaced = true;
-    return !this.isReplaced;
+  #read(part: PagePart, signal?: AbortSignal): Promise<HistoryPage> {
+    const { newest, compactedAt } = this.held ?? this.shown ?? {};
+    return this.#reader({ ...part, newest, compactedAt }, signal);
   }
 }
 

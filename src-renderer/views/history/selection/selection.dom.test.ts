@@ -3,7 +3,12 @@ import { type Component, flushSync } from 'svelte';
 import { describe, expect, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ChangeKind, HistoryEntry, SelectedRevision } from '#contract/history/history.ts';
+import type {
+  ChangeKind,
+  HistoryEntry,
+  HistoryFilter,
+  SelectedRevision,
+} from '#contract/history/history.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { fakeApp, renderInApp, settled, until } from '#testing/app.ts';
@@ -44,21 +49,22 @@ function open(history: Step[], { params = {}, cluster, net, failsAt = 0 }: Optio
       .reverse();
   const requestedEnds: number[] = [];
   const bounds = { newest, compactedAt: 0, isConfirmed: true };
+  const netPage = (filter: HistoryFilter, upTo: number) => {
+    const entries = read(filter.prefix, filter.onlyDeletions, 1, upTo)
+      .filter(({ revision }) => !net?.missed.includes(revision))
+      .map((entry) => ({ ...entry, isNet: true as const }));
+    const refusal = { code: 'Expensive', message: 'too much' } as const;
+    return { ...bounds, after: 1, upTo, entries, refusal };
+  };
   fake.answer('history.page', ({ filter, after: wanted = 0, upTo = newest, limit = 100 }) => {
     requestedEnds.push(upTo);
     if (upTo <= failsAt) throw new ContractCallError('Unavailable', 'no leader');
     const cheap = filter.prefix.length === 0 ? (net?.upTo ?? 0) : 0;
-    if (upTo <= cheap) throw new ContractCallError('Expensive', 'too much');
+    if (upTo <= cheap) return netPage(filter, upTo);
     const found = read(filter.prefix, filter.onlyDeletions, Math.max(wanted, cheap), upTo);
     const after = found[limit]?.revision ?? Math.max(1, wanted, cheap);
     const isBeforeExpensive = after === cheap || undefined;
     return { ...bounds, after, upTo, entries: found.slice(0, limit), isBeforeExpensive };
-  });
-  fake.answer('history.netPage', ({ filter, upTo }) => {
-    const entries = read(filter.prefix, filter.onlyDeletions, 1, upTo)
-      .filter(({ revision }) => !net?.missed.includes(revision))
-      .map((entry) => ({ ...entry, isNet: true as const }));
-    return { ...bounds, after: 1, upTo, entries };
   });
   const scoped: Component<ViewProps> = (anchor, props) => {
     setViewScope({ params, setRouteParams: () => {}, keep: (_, make) => make() });

@@ -2,6 +2,7 @@
 import { CodedError } from '#base/errors.ts';
 import { firstIndex } from '#base/first-index.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
+import type { CallInput } from '#contract/calls.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import {
   type HistoryEntry,
@@ -33,6 +34,8 @@ const MAX_GAP = 1_000;
 const MAX_REREAD = 32;
 const CONCURRENT_REREADS = 8;
 
+type PageInput = CallInput<'history.page'>;
+
 export interface ListedPage extends RevisionSpan {
   /** Newest first. */
   entries: ListedEntry[];
@@ -57,11 +60,12 @@ export class ChangeListing {
   readonly #output: Output;
   /** The selected revisions, oldest first and without overlaps. */
   readonly spans: readonly RevisionSpan[];
-  #bounds: HistoryBounds;
+  readonly #bounds: HistoryBounds;
   #period: PeriodStart | null = null;
   /** The listed revisions that may be older than the period, newest first. */
   readonly #maybeOlder: number[] = [];
-  #hasAgreedToReplay = false;
+  /** With --replay, the first refusal provides the estimate for a warning. */
+  #ifExpensive: PageInput['ifExpensive'];
   /** The newest revision that was listed among net changes, with or without a gap. */
   #newestNet = 0;
 
@@ -77,6 +81,7 @@ export class ChangeListing {
     this.#output = output;
     this.#bounds = bounds;
     this.spans = spans;
+    this.#ifExpensive = query.replaysAll ? 'refuse' : 'net';
   }
 
   /** Fixes the newest revision, so that later writes are not listed. Throws if a named revision does not exist yet. */
@@ -143,19 +148,21 @@ export class ChangeListing {
     }
   }
 
-  /** Replays the newest revisions, and continues with net changes where that is expensive, as History does. */
   async *#readGroup(group: RevisionSpan, limit: number): AsyncGenerator<ListedPage> {
     const { after } = group;
     let listedAt: number | undefined;
     for (let { upTo } = group; upTo > Math.max(after, this.#bounds.compactedAt);) {
-      const replayed = listedAt === undefined ? await this.#replay({ after, upTo }, limit) : null;
-      if (replayed === null) listedAt ??= upTo;
-      const page = replayed ?? (await this.#readNet({ after, upTo }, listedAt, limit));
-      const missed = replayed === null ? await this.#readMissed(page) : [];
+      const sizes = {
+        limit: Math.min(limit, MAX_PAGE_ENTRIES),
+        maxRun: Math.min(limit, MAX_NET_RUN),
+      };
+      const page = await this.#read({ after, upTo, listedAt, ...sizes, mayEndEarly: true });
+      if (page.refusal) listedAt = upTo;
+      const missed = listedAt ? await this.#readMissed(page) : [];
       const pages = [page, ...missed];
       const entries = pages.flatMap((one) => one.entries).filter((one) => this.#spanOf(one));
       entries.sort((a, b) => b.revision - a.revision);
-      if (replayed === null) this.#markGaps(entries, group, page);
+      if (listedAt) this.#markGaps(entries, group, page);
       for (const { revision } of entries) {
         if (revision <= (this.#period?.upTo ?? 0)) this.#maybeOlder.push(revision);
       }
@@ -170,25 +177,34 @@ export class ChangeListing {
     }
   }
 
-  /** Returns null if the replay is expensive, unless the user has requested it. */
-  async #replay(span: RevisionSpan, limit: number): Promise<HistoryPage | null> {
-    const rules = { limit: Math.min(limit, MAX_PAGE_ENTRIES), mayEndEarly: true };
-    const ifExpensive = this.#hasAgreedToReplay ? 'once' : 'refuse';
+  async #read(part: Partial<PageInput>): Promise<HistoryPage> {
+    const { client, clusterId } = this.#target;
+    const { filter, words } = this.query;
+    const { newest, compactedAt } = this.#bounds;
+    const namesAll = this.query.namesAll || words.length > 0;
+    const query = {
+      filter,
+      search: searchOf(this.query),
+      namesAll,
+      ifExpensive: this.#ifExpensive,
+    };
     try {
-      const input = { ...this.#input, ...span, ...rules, ifExpensive } as const;
-      return this.#note(await this.#target.client.call('history.page', input));
+      const page = await client.call('history.page', {
+        clusterId,
+        ...query,
+        newest,
+        compactedAt,
+        ...part,
+      });
+      this.#bounds.compactedAt = Math.max(this.#bounds.compactedAt, page.compactedAt);
+      if (!page.isConfirmed) this.omissions.isUnconfirmed = true;
+      return page;
     } catch (error) {
-      if (!isExpensive(error) || this.#hasAgreedToReplay) throw error;
-      if (!this.query.replaysAll) return null;
+      if (!isExpensive(error) || this.#ifExpensive !== 'refuse') throw error;
       this.#output.err(`Warning: ${error.message}.\n`);
-      this.#hasAgreedToReplay = true;
-      return this.#replay(span, limit);
+      this.#ifExpensive = 'once';
+      return this.#read(part);
     }
-  }
-
-  async #readNet(span: RevisionSpan, listedAt = span.upTo, limit = 1): Promise<HistoryPage> {
-    const input = { ...this.#input, ...span, listedAt, maxRun: Math.min(limit, MAX_NET_RUN) };
-    return this.#note(await this.#target.client.call('history.netPage', input));
   }
 
   /** Reads the named revisions that a page of net changes lacks, or notes that it may be incomplete. */
@@ -206,7 +222,7 @@ export class ChangeListing {
       } else this.#noteNet(upTo);
     }
     return mapInParallel(missing, CONCURRENT_REREADS, (revision) =>
-      this.#readNet({ after: revision - 1, upTo: revision }),
+      this.#read({ after: revision - 1, upTo: revision, listedAt: revision }),
     );
   }
 
@@ -234,20 +250,6 @@ export class ChangeListing {
     this.omissions.netUpTo = Math.max(this.omissions.netUpTo ?? 0, upTo);
   }
 
-  #note(page: HistoryPage): HistoryPage {
-    const { newest, compactedAt } = this.#bounds;
-    if (page.newest < newest) {
-      throw new CodedError<ContractErrorCode>(
-        'FailedPrecondition',
-        `the cluster went back from revision ${newest} to ${page.newest} while its history was read`,
-        { hint: 'check whether it was restored or replaced, and list its changes again' },
-      );
-    }
-    this.#bounds = { newest, compactedAt: Math.max(compactedAt, page.compactedAt) };
-    if (!page.isConfirmed) this.omissions.isUnconfirmed = true;
-    return page;
-  }
-
   #countSelected(page: RevisionSpan): number {
     const overlap = ({ after, upTo }: RevisionSpan) =>
       Math.max(0, Math.min(upTo, page.upTo) - Math.max(after, page.after));
@@ -259,14 +261,6 @@ export class ChangeListing {
     const { spans } = this;
     const index = firstIndex(0, spans.length, (i) => (spans[i] as RevisionSpan).upTo >= revision);
     return (spans[index]?.after ?? revision) < revision ? spans[index] : undefined;
-  }
-
-  get #input() {
-    const { filter, words } = this.query;
-    const { compactedAt } = this.#bounds;
-    const namesAll = this.query.namesAll || words.length > 0;
-    const search = searchOf(this.query);
-    return { clusterId: this.#target.clusterId, filter, search, compactedAt, namesAll };
   }
 }
 

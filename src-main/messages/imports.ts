@@ -61,6 +61,15 @@ export const importsMessage = defineMessages('imports', {
   },
 
   // Errors
+  incompleteFile: {
+    en: 'the file may be incomplete, so it does not show which keys {prefix} should have',
+    zh: '文件可能不完整，因此无法确定 {prefix} 下应有哪些键',
+  },
+  emptyFile: {
+    en: 'the file is empty, so it does not show which keys {prefix} should have',
+    zh: '文件为空，因此无法确定 {prefix} 下应有哪些键',
+  },
+  noKeyBelow: { en: 'the file has no key below {prefix}', zh: '文件中没有 {prefix} 下的键' },
   createOnly: {
     en: 'this file can only create keys, but it would overwrite existing values; nothing was written',
     zh: '该文件只能用于创建键，但导入会覆盖现有的值；未写入任何内容',
@@ -68,10 +77,6 @@ export const importsMessage = defineMessages('imports', {
   createOnlyHint: {
     en: 'Keep the existing values, or import a file that states each value, such as a Raftdeck export.',
     zh: '请保留现有的值，或导入明确给出每个值的文件，例如 Raftdeck 导出的文件。',
-  },
-  noDeletes: {
-    en: 'keys can be deleted only for a file that has no errors, states each value and has a key below the prefix; nothing was written',
-    zh: '只有当文件没有错误、明确给出每个值且包含该前缀下的键时，才能删除键；未写入任何内容',
   },
   noKeys: { en: 'the file contains no keys', zh: '文件中没有键' },
   invalidEncoding: {

@@ -72,6 +72,14 @@ export const keysMessage = defineMessages('keys', {
     zh: '请等待其完成或将其取消。终端命令：raftdeck keys cancel --cluster {clusterId}',
   },
   leaseMissing: { en: 'lease {id} does not exist or has expired', zh: '租约 {id} 不存在或已过期' },
+  unnamedKey: {
+    en: 'the operation was stopped before it wrote {key}, which is not among the keys that you chose',
+    zh: '操作在写入 {key} 之前已停止，因为该键不在你选择的键之中',
+  },
+  unnamedKeyHint: {
+    en: 'This is a bug in Raftdeck. Undo the operation, and report it.',
+    zh: '这是 Raftdeck 的缺陷。请撤销该操作并报告此问题。',
+  },
   samePrefix: { en: 'the new prefix is the same as the old prefix', zh: '新前缀与旧前缀相同' },
   keyOutsidePrefix: {
     en: 'a key does not start with the prefix to replace: {key}',

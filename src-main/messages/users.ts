@@ -9,6 +9,14 @@ export const usersMessage = defineMessages('users', {
     },
     zh: '权限不足：{user} 无权更改 {n} 个键：{keys}',
   },
+  forbiddenLease: {
+    en: '{user} may not attach a key to the lease of {key}, because it holds keys that this user may not write; nothing was changed',
+    zh: '{user} 无权将键绑定到 {key} 的租约，因为该租约包含此用户无权写入的键；未更改任何内容',
+  },
+  forbiddenLeaseHint: {
+    en: 'Detach the key from its lease first, or ask an administrator to move it.',
+    zh: '请先解除该键与租约的绑定，或让管理员移动它。',
+  },
   forbiddenKeysHint: {
     en: 'Nothing was written. Leave the forbidden keys out, or ask an administrator for read and write permission on them.',
     zh: '未写入任何内容。请排除这些键，或向管理员申请它们的读写权限。',

@@ -111,7 +111,7 @@ describe('with a cluster', { ...inFull, timeout: 180_000 }, () => {
     const dryRun = await terminal(`keys revert ${first}..${last} --dry-run`).exit;
     for (const text of [rows.join('\n'), dryRun.stdout]) {
       expect(text).not.toContain('  keep ');
-      expect(text).toContain('Already as before these revisions: 30 keys');
+      expect(text).toContain('No change is needed for 30 keys');
     }
     const screen = rowsOf((await terminal('keys changes').exit).stdout);
     expect(screen.length).toBeLessThanOrEqual(ROWS);

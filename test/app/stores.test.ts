@@ -57,7 +57,7 @@ async function deleteExtraKeys(source: AccessInput, etcdAddress: string, prefix:
     clusterId: right.clusterId,
     id,
     to: 'right',
-    kinds: ['right'],
+    rules: { delete: true },
     selection: { filter: { kinds: ['right'], text: '' }, isAll: true, folders: [], keys: [] },
   });
   await until('the end of the operation', () => ends.length > 0);
@@ -109,7 +109,7 @@ describe.skipIf(!hasZooKeeper || !hasEtcd)('ZooKeeper', () => {
       const file = join(await tempDir(), `shop.${format}`);
       await keys(['export', '/db', '/leader', '-o', file, '--endpoints', `${server.url}/shop`]);
       const { code, stderr } = await keys(['import', file, '--endpoints', etcd.address]);
-      expect(stderr).toContain('Skipped 1 key with a lease');
+      expect(stderr).toContain('This skips 1 key with a lease');
       expect([code, etcd.read()]).toEqual([0, ['/db=main']]);
     },
   );

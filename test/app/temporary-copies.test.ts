@@ -38,11 +38,15 @@ async function startApp(): Promise<void> {
 async function stage(text = newFile()) {
   const { id } = await client.call('keys.importOpen', { clusterId, format: 'jsonl' });
   await client.call('keys.importChunk', { clusterId, id, bytes: Buffer.from(text) });
-  const input = { clusterId, id, overwrite: true, revision: 0 };
-  await client.follow('keys.importCheck', { clusterId, id, overwrite: true }, (check) => {
-    input.revision = check.revision;
-    return false;
-  });
+  const input = { clusterId, id, rules: { overwrite: true }, revision: 0 };
+  await client.follow(
+    'keys.importCheck',
+    { clusterId, id, rules: { overwrite: true } },
+    (check) => {
+      input.revision = check.revision;
+      return false;
+    },
+  );
   expect(copies()).not.toBe('');
   return input;
 }
@@ -101,7 +105,7 @@ describe('no copy of an imported file remains', inFull, () => {
         const { id } = await stage();
         const bytes = Buffer.from(newFile());
         client.call('keys.importChunk', { clusterId, id, bytes }).catch(() => {});
-        const check = { clusterId, id, overwrite: true, prefix: Buffer.from('/other') };
+        const check = { clusterId, id, rules: { overwrite: true }, prefix: Buffer.from('/other') };
         client.follow('keys.importCheck', check, () => false).catch(() => {});
         client.close();
       },

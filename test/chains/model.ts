@@ -208,12 +208,13 @@ export class Model {
     });
   }
 
-  /** Saves, reverts and the other operations are counted separately, each with their undos. */
+  /** Saves, reverts and the other operations are counted separately. One counts as one with its undos and redos. */
   isBeyondLimit(operation: Operation): boolean {
     const groupOf = ({ change }: Operation) => ('rows' in change ? change.kind : 'bulk');
     const group = this.operations.filter((one) => groupOf(one) === groupOf(operation));
+    const newer = group.slice(group.indexOf(operation)).map(({ root }) => root);
     const limit = operation.isEdit ? MAX_EDITS_KEPT : MAX_OPERATIONS_KEPT;
-    return group.length - group.indexOf(operation) > limit;
+    return new Set(newer).size > limit;
   }
 
   get isCompacted(): boolean {

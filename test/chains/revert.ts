@@ -17,13 +17,13 @@ export interface RevertRequest {
 interface ExpectedRevert {
   /** The keys that it writes, and their results. */
   rows: Map<string, Row>;
-  counts: Pick<RevertCheck, 'restores' | 'deletes' | 'skipped' | 'same' | 'leased'>;
+  counts: Pick<RevertCheck, 'writes' | 'deletes' | 'skipped' | 'same' | 'leased'>;
 }
 
 export function planRevert(model: Model, request: RevertRequest): ExpectedRevert {
   const { commit, includesLeased } = request;
   const rows = new Map<string, Row>();
-  const counts = { restores: 0, deletes: 0, skipped: 0, same: 0, leased: 0 };
+  const counts = { writes: 0, deletes: 0, skipped: 0, same: 0, leased: 0 };
   for (const key of keysOf(request)) {
     const commits = model.commitsOf(key);
     const before = commits[commits.indexOf(commit) - 1]?.rows.get(key) ?? null;
@@ -36,7 +36,7 @@ export function planRevert(model: Model, request: RevertRequest): ExpectedRevert
     const isLeased = [had, has].some((lease) => lease !== 0n && lease !== gets);
     if (isLeased) counts.leased += 1;
     if (isLeased && !includesLeased) continue;
-    counts[row === null ? 'deletes' : 'restores'] += 1;
+    counts[row === null ? 'deletes' : 'writes'] += 1;
     rows.set(key, row);
   }
   return { rows, counts };
@@ -80,20 +80,32 @@ export function revertCommand(
   return (output) =>
     withCluster({}, output, async (target) => {
       const { client, clusterId } = target;
-      const input = { clusterId, filter, revision: commit.revision, includesLeased, ...named };
+      const input = {
+        clusterId,
+        filter,
+        revision: commit.revision,
+        rules: { includesLeased },
+        ...named,
+      };
       const checks: RevertCheck[] = [];
       await client.follow('history.revertCheck', input, (check) => {
         checks.push(check);
         return false;
       });
-      const { restores, deletes, skipped, same, leased, checkedAt, digest } = checks.at(
-        -1,
-      ) as RevertCheck;
-      const counts = { restores, deletes, skipped, same, leased };
+      const {
+        writes,
+        deletes,
+        skipped,
+        same,
+        leased,
+        revision: checkedAt,
+        digest,
+      } = checks.at(-1) as RevertCheck;
+      const counts = { writes, deletes, skipped, same, leased };
       assert.deepEqual(counts, expected.counts, 'the preview of a revert is wrong');
       if (skipped > 0) reach('revert: skipped keys');
       if (checks.length > 2) reach('size: a revert of several pages');
-      const plan = { total: restores + deletes, places: 1, done: 'reverted', skipped: 0 } as const;
+      const plan = { total: writes + deletes, places: 1, done: 'reverted', skipped: 0 } as const;
       const run = { ...input, checkedAt, digest };
       return runOperation(target, 'history.revert' as never, run as never, plan, {}, output);
     });

@@ -132,7 +132,7 @@ async function upload({ client, clusterId, store }: Scene) {
     .map((key) => `${JSON.stringify({ key, value: 'a' })}\n`)
     .join('');
   await client.call('keys.importChunk', { clusterId, id, bytes: bytes(file) });
-  return { id, overwrite: true };
+  return { id, rules: { overwrite: true } };
 }
 
 /** Lists a level of large folders and a level of keys. A page can end early, so it reads them all. */
@@ -193,17 +193,26 @@ export const READS: Read[] = [
   call('history.matches', (scene) => ({ search: { words: ['absent'] }, changes: [edit(scene)] })),
   call('history.operation', async (scene) => ({ filter, ...(await operation(scene)) })),
   call('history.values', edit),
-  stream('history.revertCheck', (scene) => ({ filter, includesLeased: true, ...newest(scene) })),
+  stream('history.revertCheck', (scene) => ({
+    filter,
+    rules: { includesLeased: true },
+    ...newest(scene),
+  })),
   call('history.revertKeys', async (scene) => {
-    const input = { clusterId: scene.clusterId, filter, includesLeased: true, ...newest(scene) };
+    const input = {
+      clusterId: scene.clusterId,
+      filter,
+      rules: { includesLeased: true },
+      ...newest(scene),
+    };
     const { items } = await readStream(scene, 'history.revertCheck', input);
-    const { checkedAt = 0, digest = '' } = items.at(-1) ?? {};
+    const { revision: checkedAt = 0, digest = '' } = items.at(-1) ?? {};
     return { ...newest(scene), checkedAt, digest, offset: 0, limit: 1 };
   }),
   call('keys.bounds', {}),
   stream('keys.bulkCheck', {
     scope,
-    action: { kind: 'copy', from: APP, to: LARGE, replace: false },
+    action: { kind: 'copy', from: APP, to: LARGE },
   }),
   call('keys.count', below(APP)),
   call('keys.countFolders', (scene) => ({ prefixes: [APP], ...newest(scene) })),

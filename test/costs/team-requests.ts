@@ -105,7 +105,7 @@ function bulk(scope: BulkScope, action: BulkAction): Change['plan'] {
 }
 
 function rename(kind: 'copy' | 'move', from: string, to: string): Change['plan'] {
-  const action = { kind, from: bytes(from), to: bytes(to), replace: false };
+  const action = { kind, from: bytes(from), to: bytes(to) };
   return bulk({ kind: 'prefix', prefix: bytes(from) }, action);
 }
 
@@ -117,7 +117,7 @@ function importWith(key: string, value: string, except: string[] = []): Change['
     const rows = [...OWN_KEYS.map((one) => ({ key: one, value: 'new' })), { key, value }];
     const file = rows.map((row) => `${JSON.stringify(row)}\n`).join('');
     await client.call('keys.importChunk', { clusterId, id, bytes: bytes(file) });
-    const input = { id, overwrite: true, ...(except.length > 0 && { except: except.map(bytes) }) };
+    const input = { id, rules: { overwrite: true, except: except.map(bytes) } };
     return {
       preview: () => permitted(last(scene, 'keys.importCheck', input)),
       run: async () =>
@@ -167,10 +167,10 @@ function revert(prefix: string): Change['plan'] {
     const input = {
       filter: { prefix: key, isKey: false, onlyDeletions: false },
       revision: await revisionOf(scene),
-      includesLeased: true,
+      rules: { includesLeased: true },
     };
     await setTeamRole(scene.store, READABLE);
-    const { checkedAt, digest } = await last(scene, 'history.revertCheck', input);
+    const { revision: checkedAt, digest } = await last(scene, 'history.revertCheck', input);
     await setTeamRole(scene.store);
     return {
       preview: () => permitted(last(scene, 'history.revertCheck', input)),

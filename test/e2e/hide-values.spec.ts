@@ -212,7 +212,7 @@ test(
       await open(page, 'compare', { prefix: FOLDER, rev: before, to: 'dev' });
       await expectHidden(page, 'compare-row', 'flavour');
       await id('compare-apply-right').click();
-      await expectHidden(page, 'apply-sample');
+      await expectHidden(page, 'plan-sample');
       await closeOverlay();
       await id('compare-row').filter({ hasText: 'settings.json' }).click();
       await expectHidden(page, 'compare-detail', 'Reveal');

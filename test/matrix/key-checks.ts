@@ -100,7 +100,8 @@ async function undoesBulkChanges(scene: Scene): Promise<void> {
     [remove, 4],
   ] as const) {
     const checked = await scene.last('keys.bulkCheck', change);
-    expect(checked).toMatchObject({ total: 4, changes, onLease: 3, isDone: true });
+    expect(checked).toMatchObject({ total: 4, onLease: 3, isDone: true });
+    expect(checked.writes + checked.deletes).toBe(changes);
     const { revision } = checked;
     const done = await scene.last('keys.bulkRun', { ...change, revision });
     expect(done).toMatchObject({ changed: changes, conflicts: 0, ended: 'done', canUndo: true });
@@ -121,10 +122,10 @@ async function importsAndUndoes(scene: Scene): Promise<void> {
   await scene.deleteAll('file/');
   const { id } = await scene.call('keys.importOpen', { format: 'jsonl' });
   await scene.call('keys.importChunk', { id, bytes: bytes(file) });
-  const checked = await scene.last('keys.importCheck', { id, overwrite: false });
-  expect(checked).toMatchObject({ adds: 2, changes: 0, faultCount: 0, isDone: true });
+  const checked = await scene.last('keys.importCheck', { id });
+  expect(checked).toMatchObject({ writes: 2, replaces: 0, faultCount: 0, isDone: true });
   const { revision } = checked;
-  const done = await scene.last('keys.importRun', { id, overwrite: false, revision });
+  const done = await scene.last('keys.importRun', { id, revision });
   expect(done).toMatchObject({ changed: 2, conflicts: 0, ended: 'done' });
   expect(await scene.contents('file/')).toEqual(before);
   await scene.last('keys.bulkUndo', { id: done.id });
@@ -198,13 +199,13 @@ async function mayBeClosed(scene: Scene): Promise<void> {
   const lines = names.map((name) => JSON.stringify({ key: ROOT + name, value: 'other' }));
   const { id } = await scene.call('keys.importOpen', { format: 'jsonl' });
   await scene.call('keys.importChunk', { id, bytes: bytes(lines.join('\n')) });
-  const check = { id, overwrite: true };
+  const check = { id, rules: { overwrite: true } };
   for (let afterMs = 0; afterMs < CLOSED_AFTER_MS; afterMs += 4) {
     const stream = scene.open('keys.importCheck', check);
     await new Promise((resolve) => setTimeout(resolve, afterMs));
     stream.close();
   }
-  expect(await scene.last('keys.importCheck', check)).toMatchObject({ changes: LARGE_KEYS });
+  expect(await scene.last('keys.importCheck', check)).toMatchObject({ replaces: LARGE_KEYS });
   expect(scene.members.map((member) => member.hasEnded)).not.toContain(true);
   await scene.deleteAll('large/');
 }

@@ -488,7 +488,7 @@ function describeData(release: string): void {
 async function importKeys(app: AppProgram, clusterId: string, format: string, file: string) {
   const { id } = await app.call('keys.importOpen', { clusterId, format });
   await app.call('keys.importChunk', { clusterId, id, bytes: readFileSync(file) });
-  const how = { clusterId, id, overwrite: true, includesLeased: true };
+  const how = { clusterId, id, rules: { overwrite: true, includesLeased: true } };
   const [check] = (await app.follow('keys.importCheck', how)).slice(-1);
   expect(check).toMatchObject({ faults: [], conflicts: 0, isDone: true });
   const [run] = (await app.follow('keys.importRun', { ...how, revision: check.revision })).slice(

@@ -8,6 +8,8 @@ interface LeaseFacts<Id extends LeaseId> {
   hadLease: boolean;
   /** That lease, if the value returns to its own key and the lease still lives in this cluster. */
   liveLease: Id;
+  /** The ID of that lease, if the value returns to its own key. It lives if the key still has it. */
+  formerLease?: Id;
   /** The lease of the key that is overwritten. */
   currentLease: Id;
 }
@@ -25,8 +27,11 @@ export interface WrittenLease<Id extends LeaseId> {
 export function writtenLease<Id extends LeaseId>({
   hadLease,
   liveLease,
+  formerLease,
   currentLease,
 }: LeaseFacts<Id>): WrittenLease<Id> {
+  if (currentLease && currentLease === formerLease)
+    return { lease: currentLease, needsConsent: false };
   const lease = currentLease || liveLease;
   return { lease, needsConsent: hadLease && (!liveLease || lease !== liveLease) };
 }

@@ -3,7 +3,8 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { clusterId, decodesKeys, inCluster, keyBytes, revision, searchWords } from '../fields.ts';
-import { type BulkProgress, bulkScope, includesLeased, stays } from '../keys/bulk.ts';
+import { type BulkProgress, bulkScope, stays } from '../keys/bulk.ts';
+import { type PlannedWrite, type PlanPreview, planRules } from '../keys/plan.ts';
 import {
   COMPARE_KINDS,
   COMPARE_PAGE_ROWS,
@@ -59,8 +60,8 @@ export type CompareFilter = z.output<typeof filter>;
 export type SelectionStep = z.output<typeof selectionStep>;
 export type CompareSelection = z.output<typeof selection>;
 
-/** Skips versions of Kubernetes objects that are marked for deletion, which would only be deleted again. */
-const skipsTerminating = z.boolean().optional();
+/** Makes the selected keys of side `to` equal to those of the other side. */
+const applied = { id, to: sideName, selection, rules: planRules };
 
 export const COMPARE_CALLS = {
   /** Identifies the store behind a connection. The user must have permission to read `prefix`. */
@@ -104,17 +105,14 @@ export const COMPARE_CALLS = {
   },
   /** Counts the selected differences, and names the first `limit` of each kind. */
   'compare.preview': {
-    input: z
-      .object({
-        id,
-        selection,
-        limit: index.max(MAX_COMPARE_MARKS),
-        /** Adds a summary of the write to this side to each named key. */
-        to: sideName.optional(),
-        skipsTerminating,
-      })
-      .strict(),
+    input: z.object({ id, selection, limit: index.max(MAX_COMPARE_MARKS) }).strict(),
     output: gives<ComparePreview>(),
+    effect: 'app',
+  },
+  /** Previews `compare.apply`. The sample has the first keys of each kind of write, the deletions first. */
+  'compare.applyCheck': {
+    input: z.object(applied).strict(),
+    output: gives<ApplyCheck>(),
     effect: 'app',
   },
 } as const satisfies Calls;
@@ -140,20 +138,9 @@ export const COMPARE_STREAMS = {
     effect: 'read',
     cost: 'result',
   },
-  /**
-   * Makes the selected keys of side `to` equal to those of the other side, as a bulk operation of that side's cluster.
-   * Keys that have changed since the comparison are skipped.
-   */
+  /** Runs as a bulk operation of the written side's cluster. Keys that have changed since the comparison are skipped. */
   'compare.apply': {
-    input: inCluster({
-      id,
-      to: sideName,
-      selection,
-      kinds,
-      includesLeased,
-      skipsTerminating,
-      stays,
-    }),
+    input: inCluster({ ...applied, stays }),
     output: gives<BulkProgress>(),
     effect: 'destroy',
     needs: 'write',
@@ -261,19 +248,12 @@ export interface ComparePage {
   keyCount: number;
 }
 
-export interface CompareTally {
-  keys: number;
-  /** How many of the keys are written to side `to` only with `includesLeased`. */
-  leased: number;
-  /** How many further keys `skipsTerminating` leaves out. */
-  terminating?: number;
-  /** How many of the written values are encrypted, so that a mark for deletion would not be seen. */
-  maybeTerminating?: number;
-  /** In a summary, `left` is the value that the write replaces, whichever side has it. */
-  sample: { name: Uint8Array; isLeased: boolean; summary?: CompareSummary }[];
-}
+export type ComparePreview = Record<CompareKind, { keys: number; names: Uint8Array[] }>;
 
-export type ComparePreview = Record<CompareKind, CompareTally>;
+export interface ApplyCheck extends PlanPreview<CompareSummary> {
+  /** For each kind of write in the selection, the number of keys that it changes if the rules allow it. */
+  offered: Partial<Record<PlannedWrite, number>>;
+}
 
 export interface CompareRows {
   /** `lease` is the ID in hex, if the key has one. */

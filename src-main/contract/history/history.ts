@@ -1,11 +1,13 @@
 /** The changes to a cluster's keys, from the server's history and from the journals of this app's operations. */
+
 import { z } from 'zod';
 import type { CompareSummary } from '../compare/compare.ts';
 import { type Calls, gives } from '../define.ts';
 import type { ContractError } from '../errors.ts';
 import { decodesKeys, inCluster, keyBytes, nonEmptyKey, revision, searchWords } from '../fields.ts';
-import { type BulkProgress, bulkId, stays, type UndoCheck } from '../keys/bulk.ts';
+import { type BulkProgress, bulkId, stays } from '../keys/bulk.ts';
 import type { HistoryBounds } from '../keys/past.ts';
+import { type PlanPreview, planRules } from '../keys/plan.ts';
 import { ifExpensive } from './replay.ts';
 
 const MAX_TIMES = 1_000;
@@ -80,18 +82,8 @@ const reverted = {
     .array(z.object({ after: revision, upTo: changeRevision }).strict())
     .max(MAX_SELECTED_REVISIONS)
     .optional(),
-  /** Also reverts the keys that would lose a lease or not get theirs back. */
-  includesLeased: z.boolean(),
-  /** Leaves out the keys that the user may not write, instead of refusing the revert. */
-  skipsUnwritable: z.boolean().optional(),
-  /** Skips versions of Kubernetes objects that are marked for deletion, which would only be deleted again. */
-  skipsTerminating: z.boolean().optional(),
-  /**
-   * Keys that have changed again, and are reverted nevertheless, unless that makes them permanent without
-   * `includesLeased`. Other keys among them are ignored.
-   * The digest does not cover them, so the run may name others than its preview.
-   */
-  overwrites: z.array(nonEmptyKey).max(MAX_ENTRY_CHANGES).optional(),
+  /** The digest does not cover the keys in `except`, so the run may name others than its preview. */
+  rules: planRules,
   /** Without a `selection`: the keys that pass the filter, if an exact entry names them all. They save a replay, or a list of the filter's range. */
   keys: z.array(nonEmptyKey).min(1).max(MAX_CHANGES_NAMED).optional(),
   /** Has no effect, because an old revision is read from two lists of keys. */
@@ -376,7 +368,7 @@ export type RevertVerdict = (typeof REVERT_VERDICTS)[number];
 export interface RevertedKey {
   key: Uint8Array;
   verdict: RevertVerdict;
-  /** Set for a key that has changed again: its verdict if `overwrites` names it. The fields below then describe that write. */
+  /** Set for a key that has changed again: its verdict if the rules' `except` names it. The fields below then describe that write. */
   ifOverwritten?: RevertVerdict;
   /** A restored key gets the value that it had before this revision. */
   revision: number;
@@ -386,32 +378,9 @@ export interface RevertedKey {
   summary: ValueSummary | null;
 }
 
-export interface RevertCheck extends UndoCheck {
-  /** The number of keys checked so far, out of `total`. */
-  scanned: number;
-  total: number;
-  isDone: boolean;
-  /** Keys that already have their previous value. */
-  same: number;
-  /** Keys that have changed again: the skipped ones, and those that `overwrites` names. */
-  changedAgain?: number;
-  /** Written keys that keep an older selected change, because a change that is not reverted followed it. */
-  partial?: number;
-  /** Restored keys that will never expire, because their lease is gone or the user may not attach a key to it. */
-  permanent?: number;
-  /** Keys that the user may not write. They count as restored or deleted too, unless `skipsUnwritable` is set. */
-  unwritable?: number;
-  /** Keys that `skipsTerminating` leaves out. */
-  terminating?: number;
-  /** How many of the written values are encrypted, so that a mark for deletion would not be seen. */
-  maybeTerminating?: number;
-  /** Restored keys that may have been deleted again on purpose, because the later history is too expensive to read. */
-  unchecked?: number;
+export interface RevertCheck extends PlanPreview {
   /** The keys that would get a value from inside the range of `netSince`, and the first of them with that value's revision. */
   intermediate?: { count: number; key: Uint8Array; revision: number } | undefined;
-  /** Keys that would lose a lease or not get theirs back. They are reverted only with `includesLeased`. */
-  leased: number;
-  /** The revision and the hash of the finished preview, to pass to `history.revert`. */
-  checkedAt: number;
+  /** The hash of the finished preview, to pass to `history.revert` with its revision as `checkedAt`. */
   digest: string;
 }

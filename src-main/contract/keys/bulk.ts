@@ -3,8 +3,8 @@ import { type Calls, gives } from '../define.ts';
 import { inCluster, keyBytes, leaseId, nonEmptyKey, revision } from '../fields.ts';
 import { ifExpensive } from '../history/replay.ts';
 import { MAX_TTL_SECONDS } from '../leases/lease-time.ts';
-import type { RoleVerdict } from '../users/users.ts';
 import { MAX_BULK_KEYS, MAX_BULK_RANGES } from './bulk-limits.ts';
+import { type PlanPreview, planRules } from './plan.ts';
 
 export { MAX_BULK_SAMPLE } from './bulk-limits.ts';
 
@@ -30,14 +30,11 @@ export const bulkScope = z.discriminatedUnion('kind', [
 ]);
 
 /** Every key must start with `from`, which is replaced by `to`. */
-const renaming = { from: keyBytes, to: keyBytes, replace: z.boolean() };
-
-/** Also writes the keys that had a lease and do not get it back. See `writtenLease`. */
-export const includesLeased = z.boolean().optional();
+const renaming = { from: keyBytes, to: keyBytes };
 
 const action = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('delete') }).strict(),
-  z.object({ kind: z.literal('copy'), ...renaming, includesLeased }).strict(),
+  z.object({ kind: z.literal('copy'), ...renaming }).strict(),
   z.object({ kind: z.literal('move'), ...renaming }).strict(),
   /** null detaches the keys from their leases or, with `ttl`, attaches them to one new lease, which the run grants. */
   z
@@ -68,8 +65,8 @@ export const KEY_BULK_CALLS = {
   },
   /** Previews the undo of an operation without changing anything. */
   'keys.undoCheck': {
-    input: inCluster({ id: bulkId, ifExpensive, listsAll, includesLeased }),
-    output: gives<UndoCheck>(),
+    input: inCluster({ id: bulkId, ifExpensive, listsAll, rules: planRules }),
+    output: gives<PlanPreview>(),
     effect: 'read',
     cost: 'result',
   },
@@ -81,13 +78,14 @@ export const KEY_BULK_STREAMS = {
     input: inCluster({
       scope: bulkScope,
       action,
+      rules: planRules,
       /** The maximum number of keys in `sample`. The default is MAX_BULK_SAMPLE. */
       sampleSize: z.number().int().min(0).max(1_000).optional(),
       listsAll,
       /** The revision at which a search found the keys. The preview and its run skip those that were written later. */
       matchedAt: revision.optional(),
     }),
-    output: gives<BulkCheck>(),
+    output: gives<PlanPreview>(),
     effect: 'read',
     cost: 'result',
   },
@@ -99,6 +97,7 @@ export const KEY_BULK_STREAMS = {
     input: inCluster({
       scope: bulkScope,
       action,
+      rules: planRules,
       revision: revision.refine((r) => r > 0, 'expected a revision above 0'),
       stays,
     }),
@@ -108,7 +107,7 @@ export const KEY_BULK_STREAMS = {
   },
   /** Undoes an operation, and skips keys that have changed since. Calling it again resumes an interrupted undo. */
   'keys.bulkUndo': {
-    input: inCluster({ id: bulkId, stays, ifExpensive, includesLeased }),
+    input: inCluster({ id: bulkId, stays, ifExpensive, rules: planRules }),
     output: gives<BulkProgress>(),
     effect: 'destroy',
     needs: 'write',
@@ -120,61 +119,6 @@ export const KEY_BULK_STREAMS = {
     effect: 'app',
   },
 } as const satisfies Calls;
-
-export interface BulkSample {
-  key: Uint8Array;
-  /** The destination of a copy or move; otherwise null. */
-  target: Uint8Array | null;
-  /** The target key already exists. */
-  exists: boolean;
-}
-
-export interface BulkCheck extends RoleVerdict {
-  /** The number of keys checked so far, out of `total`. */
-  scanned: number;
-  total: number;
-  /** The revision to pass to `keys.bulkRun`. */
-  revision: number;
-  /** The number of keys that will change. A moved key counts once. */
-  changes: number;
-  /** How many of those changes overwrite an existing target. */
-  replaces: number;
-  /** Keys that are skipped because their target exists. */
-  occupied: number;
-  /** Keys that are skipped because they are already in the requested state. */
-  same: number;
-  /** Keys that currently have a lease. */
-  onLease: number;
-  /** Keys that are copied only with `includesLeased`. Absent if there are none. */
-  leased?: number | undefined;
-  /** Individually named keys that do not exist. Absent if there are none, and until the check is done. */
-  missing?: number | undefined;
-  /** Keys that are skipped because they were written after `matchedAt`. Absent if there are none. */
-  outdated?: number | undefined;
-  /** The first resulting key in which no separator follows the new prefix. */
-  unjoined?: Uint8Array | undefined;
-  sample: BulkSample[];
-  isDone: boolean;
-}
-
-interface UndoneKey {
-  key: Uint8Array;
-  isDeleted: boolean;
-}
-
-/** A moved key counts once. */
-export interface UndoCheck extends RoleVerdict {
-  restores: number;
-  deletes: number;
-  /** Keys that would be skipped, because they have changed since or their lease has expired. */
-  skipped: number;
-  /** Keys in a transaction whose outcome is unknown. The undo determines it first. */
-  uncertain: number;
-  /** `movedFrom` is the other name of a moved key. It is deleted, unless the move has overwritten a value there. */
-  sample: (UndoneKey & { movedFrom?: UndoneKey })[];
-  /** See BulkProgress. */
-  mayRestoreDeleted?: true;
-}
 
 export interface UndoDownload {
   bytes: number;

@@ -2,8 +2,7 @@ import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { bytes, inCluster, keyBytes, nonEmptyKey, revision } from '../fields.ts';
 import type { ChangedValues, ValueSummary } from '../history/history.ts';
-import type { RoleVerdict } from '../users/users.ts';
-import { type BulkProgress, bulkScope, includesLeased, listsAll, stays } from './bulk.ts';
+import { type BulkProgress, bulkScope, listsAll, stays } from './bulk.ts';
 import {
   EXPORT_FORMATS,
   IMPORT_ENCODINGS,
@@ -11,6 +10,7 @@ import {
   type ImportEncoding,
   type ImportFormat,
 } from './file-formats.ts';
+import { type PlanPreview, planRules } from './plan.ts';
 
 /** The maximum size of one uploaded chunk. */
 export const MAX_IMPORT_CHUNK_BYTES = 1024 * 1024;
@@ -28,21 +28,8 @@ const exportFormat = z.enum(EXPORT_FORMATS);
 const importFormat = z.enum(IMPORT_FORMATS);
 
 const importId = z.string().regex(/^i[0-9]{1,9}$/);
-/** Whether existing keys are overwritten or skipped. */
-const overwrite = z.boolean();
-/**
- * Deletes keys below `prefix` that the file lacks and that have no lease: with `isAll`, all but those in `except`, and
- * otherwise only those.
- */
-const deletion = z
-  .object({
-    prefix: nonEmptyKey,
-    isAll: z.boolean(),
-    except: z.array(nonEmptyKey).max(MAX_IMPORT_CHOICES),
-  })
-  .strict();
-
-export type ImportDeletion = z.output<typeof deletion>;
+/** The prefix that the file is matched with. Its other keys are left out, and only keys below it can be deleted. */
+const folder = nonEmptyKey.optional();
 
 export const KEY_TRANSFER_CALLS = {
   /**
@@ -90,16 +77,17 @@ export const KEY_TRANSFER_STREAMS = {
   'keys.importCheck': {
     input: inCluster({
       id: importId,
-      overwrite,
-      includesLeased,
+      rules: planRules,
       format: importFormat.optional(),
       /** Prepended to each key. */
       prefix: keyBytes.optional(),
       encoding: z.enum(IMPORT_ENCODINGS).optional(),
-      /** As for the run. It affects only the check against the user's role, and no count. */
-      except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).optional(),
-      /** Requests `extra`. Without a prefix, it lists the deepest folder that contains all keys of the file. */
-      deletion: deletion.partial({ prefix: true }).optional(),
+      folder,
+      /**
+       * Without `folder`: lists the `extra` keys of this folder if it contains all keys of the file, and otherwise those of the
+       * deepest one that does.
+       */
+      likelyFolder: keyBytes.optional(),
       listsAll,
     }),
     output: gives<ImportCheck>(),
@@ -113,11 +101,8 @@ export const KEY_TRANSFER_STREAMS = {
   'keys.importRun': {
     input: inCluster({
       id: importId,
-      overwrite,
-      includesLeased,
-      /** Existing keys for which `overwrite` is inverted. */
-      except: z.array(keyBytes).max(MAX_IMPORT_CHOICES).default([]),
-      deletion: deletion.optional(),
+      rules: planRules,
+      folder,
       revision,
       /** Skips entries with errors. Otherwise a file with errors is not imported at all. */
       skipErrors: z.boolean().default(false),
@@ -147,13 +132,6 @@ export interface ImportError {
   /** Counted from 1. */
   line: number;
   message: string;
-}
-
-export interface ImportSample {
-  key: Uint8Array;
-  what: 'add' | 'change' | 'conflict';
-  /** The change from the current value to the one in the file, or the start of a new value. It is absent if it is deferred. */
-  summary?: ValueSummary;
 }
 
 export interface ImportedValues extends ChangedValues {
@@ -197,58 +175,44 @@ export interface ImportedFile {
   leased: number;
   /** The file may be the result of a mistake, which a warning names. An import that would overwrite a value fails. */
   isCreateOnly?: boolean;
+  /** The file says that it lacks some keys. */
+  isIncomplete?: boolean;
 }
 
-/** The keys below a prefix that are only in the cluster. */
+/** The keys below the matched folder that are only in the cluster. */
 export interface ExtraKeys {
-  prefix: Uint8Array;
-  /** Those without a lease. With `isAll`, it is the number of deletions. */
+  /** Those without a lease. */
   count: number;
   /** Those with a lease, which are never deleted. */
   leased: number;
-  /** Without `isAll`, the search ends after MAX_IMPORT_CHOICES keys. */
+  /** Without the rule `delete`, the search ends after MAX_IMPORT_CHOICES keys. */
   hasMore?: true;
   /** The first key in which no separator follows the prefix, as /app2/a for /app. */
   sibling?: Uint8Array;
   sample: Uint8Array[];
 }
 
-export interface ImportCheck extends RoleVerdict {
+/** Why a file does not show which keys a prefix should have. Each is also the name of its message. */
+export type FileMismatch = 'incompleteFile' | 'emptyFile' | 'noKeyBelow';
+
+/** The sample has conflicts first, then other keys with a different value, whose summaries are deferred, then new keys. */
+export interface ImportCheck extends PlanPreview<ValueSummary> {
   /** null while the file is still being read. */
   file: ImportedFile | null;
   /** The fraction of the file that has been read, from 0 to 1. */
   read: number;
-  scanned: number;
-  total: number;
-  revision: number;
-  adds: number;
-  /** Existing keys that will get the file's value. */
-  changes: number;
   /**
    * Existing keys with a different value that were modified after the file was exported, if the file records that.
    * Importing them would overwrite a newer change.
    */
   conflicts: number;
   /** The conflicts whose entries have no revision, so that nothing is known about a later change. */
-  withoutRevision?: number;
-  same: number;
-  /** Existing keys that are skipped. */
-  kept: number;
-  /** The first resulting key in which no separator follows the new prefix. */
-  unjoined?: Uint8Array | undefined;
-  /** Keys that the user may not read, so that it is unknown whether they exist. They are all forbidden. */
-  unreadable?: number;
-  /** Keys that are written only with `includesLeased`. Without it, they are in no other count. */
-  leased?: number;
-  /** How many of the written values are Kubernetes objects that are marked for deletion. */
-  terminating?: number;
-  /** How many of the written values are encrypted, so that a mark for deletion would not be seen. */
-  maybeTerminating?: number;
-  /** Conflicts first, then other keys with a different value, then a few new keys. */
-  sample: ImportSample[];
-  /** Absent if the file has errors, may only create keys or has none below the prefix, so that nothing can be deleted. */
+  withoutRevision: number;
+  /** The folder that the file was matched with. */
+  folder?: Uint8Array | undefined;
+  /** Absent if there is a `mismatch`, or if the user may not list the folder. */
   extra?: ExtraKeys | undefined;
+  mismatch?: FileMismatch | undefined;
   faults: ImportError[];
   faultCount: number;
-  isDone: boolean;
 }

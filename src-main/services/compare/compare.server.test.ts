@@ -22,6 +22,7 @@ import { remoteError } from '../testing/remote-error.ts';
 import { ValueDecoder } from '../values/value-decoder.ts';
 import { Comparison } from './comparison.ts';
 
+const EVERYTHING = { overwrite: true, delete: true, includesLeased: true };
 const filter = { kinds: [...COMPARE_KINDS], text: '' };
 const selection = { filter, isAll: true, folders: [], keys: [] };
 
@@ -83,8 +84,7 @@ describe('a comparison', () => {
       id,
       to: 'right',
       selection,
-      kinds: filter.kinds,
-      includesLeased: true,
+      rules: EVERYTHING,
       ...more,
     });
 
@@ -102,9 +102,9 @@ describe('a comparison', () => {
     const inherited = { ...selection, filter: { ...filter, onlyInherited: true } };
     const input = { id: next.id, selection: inherited, limit: 10 };
     const named = Object.values(await client.call('compare.preview', input)).flatMap(
-      ({ sample }) => sample,
+      ({ names }) => names,
     );
-    expect(named.map(({ name }) => text(name))).toEqual(['api/a', 'api/b', 'host']);
+    expect(named.map((name) => text(name))).toEqual(['api/a', 'api/b', 'host']);
   });
 
   it('compares two revisions on a distant cluster, with large values after small ones', async () => {
@@ -132,15 +132,10 @@ describe('a comparison', () => {
       left: side(ids.one, '/marked/'),
       right: side(ids.two, '/marked/'),
     });
-    const preview = await client.call('compare.preview', {
-      id,
-      selection,
-      limit: 0,
-      to: 'right',
-      skipsTerminating: true,
-    });
-    expect(preview.left).toMatchObject({ keys: 1, terminating: 1, maybeTerminating: 1 });
-    expect(await apply(ids.two, id, { skipsTerminating: true })).toMatchObject({ changed: 1 });
+    const rules = { skipsTerminating: true };
+    const preview = await client.call('compare.applyCheck', { id, selection, to: 'right', rules });
+    expect(preview).toMatchObject({ writes: 1, terminating: 1, maybeTerminating: 1 });
+    expect(await apply(ids.two, id, { rules })).toMatchObject({ changed: 1 });
   });
 
   it('applies across clusters, skips keys that changed since, and can be undone', async () => {
@@ -168,7 +163,7 @@ describe('a comparison', () => {
     await ended('keys.bulkUndo', { clusterId: ids.two, id: done?.id ?? '' });
     expect(await stored(two, '/b/')).toEqual({ ...before, '/b/raced': 'theirs' });
 
-    await apply(ids.one, id, { to: 'left', kinds: ['right'] });
+    await apply(ids.one, id, { to: 'left', rules: {} });
     expect(await stored(one, '/a/')).toMatchObject({
       '/a/extra': '2',
       '/a/new': '1',
@@ -298,10 +293,10 @@ describe('a comparison', () => {
     ]);
     expect(JSON.stringify(rows)).toContain('password: ');
     expect(JSON.stringify(rows)).not.toMatch(/b2xk|bmV3/);
-    expect(
-      (await client.call('compare.preview', { id, selection, limit: 0, to: 'right' })).right.leased,
-    ).toBe(1);
-    await apply(ids.one, id, { includesLeased: false });
+    const rules = { ...EVERYTHING, includesLeased: false };
+    const preview = await client.call('compare.applyCheck', { id, selection, to: 'right', rules });
+    expect(preview).toMatchObject({ leased: 1, withheld: 1 });
+    await apply(ids.one, id, { rules });
     expect(await stored(one, '/h/')).toEqual({
       '/h/gone': '1',
       '/h/lock': '',

@@ -37,7 +37,9 @@ it.each([
     await comparison.run(() => {});
     const kinds: CompareKind[] = ['left', 'right', 'changed'];
     const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], keys: [] };
-    const changes = await Array.fromAsync(comparison.changes({ to: 'right', selection, kinds }));
+    const changes = await Array.fromAsync(
+      comparison.changes({ to: 'right', selection, rules: { overwrite: true, delete: true } }),
+    );
     const leases = changes.map(({ key, put }) => [`${key}`, put === 'stays' ? put : put?.lease]);
     expect(Object.fromEntries(leases)).toEqual(expected);
   },

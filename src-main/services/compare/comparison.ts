@@ -5,8 +5,10 @@ import { setImmediate } from 'node:timers/promises';
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { type WrittenLease, writtenLease } from '#common/leases/written-lease.ts';
+import { allows, decide, isWrite, withholdsLeased } from '#common/plans/verdict.ts';
 import { MAX_CHEAP_SUMMARY_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
 import type {
+  ApplyCheck,
   CompareEntry,
   CompareFilter,
   ComparePage,
@@ -20,10 +22,12 @@ import type {
   SideName,
   StorePosition,
 } from '#contract/compare/compare.ts';
+import type { PlannedWrite } from '#contract/keys/plan.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { compareMessage } from '#messages/compare.ts';
 import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
+import { type Decision, PlanTally } from '../keys/bulk/plan-tally.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { UsableLeases } from '../keys/usable-leases.ts';
@@ -42,6 +46,8 @@ import { type Extent, locate, type ScanPlan, type ScanSide, scanDifferences } fr
 
 /** A scan of current revisions starts again this many times if a compaction overtakes it. One at a chosen revision fails. */
 const MAX_RESTARTS = 2;
+/** A preview names this many keys for each kind of write, so that creations cannot hide deletions. */
+const SAMPLE_KEYS = 50;
 
 export interface ComparedSide extends CompareSide {
   etcd: PlanEtcd;
@@ -51,10 +57,13 @@ export interface ComparedSide extends CompareSide {
   isSnapshot?: boolean;
 }
 
-type Applied = Pick<
-  StreamParsed<'compare.apply'>,
-  'to' | 'selection' | 'kinds' | 'includesLeased' | 'skipsTerminating'
->;
+type Applied = Pick<StreamParsed<'compare.apply'>, 'to' | 'selection' | 'rules'>;
+
+interface PlannedDifference extends Required<Decision> {
+  difference: StoredDifference;
+  /** What would make the key equal to the other side. */
+  write: PlannedWrite;
+}
 
 export class Comparison {
   readonly id = randomUUID();
@@ -142,14 +151,27 @@ export class Comparison {
     selection: CompareSelection,
     limit: number,
     signal: AbortSignal,
-    to?: SideName,
-    skipsTerminating = false,
   ): Promise<ComparePreview> {
     const either = AbortSignal.any([signal, this.#closed.signal]);
-    const needsConsent = (difference: StoredDifference, side: SideName) =>
-      this.#leaseOf(difference, side).needsConsent;
+    return this.#finished.differences.preview(selection, limit, either);
+  }
+
+  async checkApply(applied: Applied, signal: AbortSignal): Promise<ApplyCheck> {
+    const { to, rules = {} } = applied;
     const { differences } = this.#finished;
-    return differences.preview(selection, limit, either, to, skipsTerminating, needsConsent);
+    const tally = new PlanTally({ rules });
+    const offered: ApplyCheck['offered'] = {};
+    const samples: Record<PlannedWrite, ApplyCheck['sample']> = { delete: [], change: [], add: [] };
+    for await (const planned of this.#plan(applied, signal, tally.totals)) {
+      const { difference, write, verdict, needsConsent } = planned;
+      const key = differences.keyOf(to, difference.name);
+      tally.totals.total += 1;
+      offered[write] = (offered[write] ?? 0) + (needsConsent && withholdsLeased(rules) ? 0 : 1);
+      tally.count(key, allows(rules, write) ? planned : { verdict: 'kept' });
+      if (!isWrite(verdict) || samples[verdict].length === SAMPLE_KEYS) continue;
+      samples[verdict].push({ key, verdict, summary: await differences.summaryOf(difference, to) });
+    }
+    return { ...tally.report(true), sample: Object.values(samples).flat(), offered };
   }
 
   async selectedNames(selection: CompareSelection): Promise<Set<string>> {
@@ -172,24 +194,19 @@ export class Comparison {
 
   /** Yields the writes that make side `to` equal to the other. Each requires its key to be as it was compared. */
   async *changes(applied: Applied): AsyncGenerator<BulkChange> {
-    const { to, selection, kinds, includesLeased } = applied;
+    const { to } = applied;
     const { differences, positions } = this.#finished;
-    for await (const block of differences.selected(selection, this.#closed.signal)) {
-      for (const difference of block) {
-        const { lease, needsConsent } = this.#leaseOf(difference, to);
-        if (!kinds.includes(kindOf(difference)) || (needsConsent && !includesLeased)) continue;
-        const [source, target] = [difference[otherSide(to)], difference[to]];
-        const key = differences.keyOf(to, difference.name);
-        const present = target && { ...target, value: await differences.valueOf(target) };
-        if (source !== null) {
-          const value = await differences.valueOf(source);
-          if (applied.skipsTerminating && differences.markOf(difference, value) === 'marked')
-            continue;
-          yield copyChange({ key, value, lease }, present, positions[to].revision);
-        } else if (present !== null) {
-          const { value, lease, modRevision } = present;
-          yield { key, expectModRevision: modRevision, put: null, old: { value, lease } };
-        }
+    for await (const { difference, verdict, lease } of this.#plan(applied, this.#closed.signal)) {
+      if (!isWrite(verdict)) continue;
+      const [source, target] = [difference[otherSide(to)], difference[to]];
+      const key = differences.keyOf(to, difference.name);
+      const present = target && { ...target, value: await differences.valueOf(target) };
+      if (source !== null) {
+        const value = await differences.valueOf(source);
+        yield copyChange({ key, value, lease }, present, positions[to].revision);
+      } else if (present !== null) {
+        const { value, lease, modRevision } = present;
+        yield { key, expectModRevision: modRevision, put: null, old: { value, lease } };
       }
     }
   }
@@ -210,13 +227,37 @@ export class Comparison {
     this.#result = null;
   }
 
-  #leaseOf(difference: StoredDifference, to: SideName): WrittenLease<bigint> {
-    const [source, currentLease] = [difference[otherSide(to)], difference[to]?.lease ?? 0n];
+  /** Decides each selected difference, except the objects that are marked for deletion, which it counts in `marks`. */
+  async *#plan(
+    { to, selection, rules = {} }: Applied,
+    signal: AbortSignal,
+    marks = { terminating: 0, maybeTerminating: 0 },
+  ): AsyncGenerator<PlannedDifference> {
+    const { differences } = this.#finished;
+    const either = AbortSignal.any([signal, this.#closed.signal]);
+    for await (const block of differences.selected(selection, either)) {
+      for (const difference of block) {
+        const [source, target] = [difference[otherSide(to)], difference[to]];
+        if (source && rules.skipsTerminating) {
+          const mark = differences.markOf(difference, await differences.valueOf(source));
+          if (mark === 'unknown') marks.maybeTerminating += 1;
+          if (mark === 'marked') marks.terminating += 1;
+          if (mark === 'marked') continue;
+        }
+        const write = source === null ? 'delete' : target === null ? 'add' : 'change';
+        const { lease, needsConsent } = this.#leaseOf(source, target?.lease ?? 0n);
+        const verdict = decide({ write, needsConsent }, rules);
+        yield { difference, write, verdict, lease, needsConsent };
+      }
+    }
+  }
+
+  #leaseOf(source: StoredVersion | null, currentLease: bigint): WrittenLease<bigint> {
     // Deleting a key that has a lease could release another client's lock.
     if (source === null) return { lease: 0n, needsConsent: currentLease !== 0n };
-    const { lease } = source;
-    const isLive = this.#liveLeases && (lease === currentLease || this.#liveLeases.has(lease));
-    return writtenLease({ hadLease: lease !== 0n, liveLease: isLive ? lease : 0n, currentLease });
+    const formerLease = this.#liveLeases ? source.lease : 0n;
+    const liveLease = this.#liveLeases?.has(formerLease) ? formerLease : 0n;
+    return writtenLease({ hadLease: source.lease !== 0n, liveLease, formerLease, currentLease });
   }
 
   /** Returns the side that is a snapshot or an earlier revision, if the other side has the current keys of those names. */

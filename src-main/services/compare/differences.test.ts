@@ -64,7 +64,7 @@ it('selects by folder, with exceptions', async () => {
     const keys = [mark('a/2', isAll), mark('c/1', !isAll)];
     const selection = { filter, isAll, folders: [mark('a/', !isAll)], keys };
     const { right } = await differences.preview(selection, 10, signal);
-    return right.sample.map(({ name }) => String(name));
+    return right.names.map(String);
   };
   expect(await names(false)).toEqual(['a/1', 'c/1']);
   expect(await names(true)).toEqual(['a/2', 'a/b/1']);
@@ -84,7 +84,7 @@ it('keeps what earlier steps selected under other filters, and reports it in the
   ];
   const names = async (last: SelectionStep) => {
     const { right } = await differences.preview({ ...last, earlier }, 10, signal);
-    return right.sample.map(({ name }) => String(name));
+    return right.names.map(String);
   };
   expect(await names(step('nothing'))).toEqual(['a/x1', 'b/x1', 'b/y1']);
   expect(await names({ ...step('b/'), isAll: false })).toEqual(['a/x1']);
@@ -117,7 +117,8 @@ it.each([
       folders: [],
       keys: [],
     };
-    const { changed } = await differences.preview(selection, 9, signal, to);
-    expect(changed.sample).toMatchObject([{ summary }]);
+    const selected = (await Array.fromAsync(differences.selected(selection, signal))).flat();
+    const summaries = await Promise.all(selected.map((one) => differences.summaryOf(one, to)));
+    expect(summaries).toMatchObject([summary]);
   },
 );

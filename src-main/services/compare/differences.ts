@@ -204,28 +204,14 @@ export class Differences {
     selection: CompareSelection,
     limit: number,
     signal: AbortSignal,
-    to?: SideName,
-    skipsTerminating = false,
-    needsConsent?: (difference: StoredDifference, to: SideName) => boolean,
   ): Promise<ComparePreview> {
-    const none = () => ({ keys: 0, leased: 0, sample: [] });
+    const none = () => ({ keys: 0, names: [] });
     const preview: ComparePreview = { left: none(), right: none(), changed: none() };
     for await (const block of this.selected(selection, signal)) {
       for (const difference of block) {
         const tally = preview[kindOf(difference)];
-        const source = to && skipsTerminating ? difference[otherSide(to)] : null;
-        const mark = source && this.markOf(difference, await this.valueOf(source));
-        if (mark === 'unknown') tally.maybeTerminating = (tally.maybeTerminating ?? 0) + 1;
-        if (mark === 'marked') {
-          tally.terminating = (tally.terminating ?? 0) + 1;
-          continue;
-        }
         tally.keys += 1;
-        const isLeased = Boolean(to && needsConsent?.(difference, to));
-        if (isLeased) tally.leased += 1;
-        if (tally.sample.length >= limit) continue;
-        const named = { name: Buffer.from(difference.name), isLeased };
-        tally.sample.push(to ? { ...named, summary: await this.summaryOf(difference, to) } : named);
+        if (tally.keys <= limit) tally.names.push(Buffer.from(difference.name));
       }
     }
     return preview;

@@ -57,13 +57,8 @@ export function compareHandlers(
       'compare.values': (input) => comparison(input).values(input.index),
       'compare.fields': (input) => comparison(input).ignorableFields(input.index),
       'compare.preview': (input, { signal }) =>
-        comparison(input).preview(
-          input.selection,
-          input.limit,
-          signal,
-          input.to,
-          input.skipsTerminating,
-        ),
+        comparison(input).preview(input.selection, input.limit, signal),
+      'compare.applyCheck': (input, { signal }) => comparison(input).checkApply(input, signal),
     },
     streams: {
       'compare.run': {
@@ -86,14 +81,14 @@ export function compareHandlers(
       'compare.apply': {
         mode: 'latest',
         open: async (input, sink) => {
-          const { clusterId, to, kinds, stays } = input;
+          const { clusterId, to, rules, stays } = input;
           const compared = comparison(input);
           const [source, target] = [compared.sides[otherSide(to)], compared.sides[to]];
           // The dispatcher has checked the protections of `clusterId`, so no other cluster may be written.
           if (target.clusterId !== clusterId || target.revision !== 0) {
             throw failure('InvalidArgument', compareMessage('wrongTarget'));
           }
-          if (kinds.includes(to)) {
+          if (rules?.delete) {
             await requireAbsent(connection(source), source.prefix, compared.deletions(input));
           }
           const work = {

@@ -98,7 +98,7 @@ describe.skipIf(!hasEtcd)('the history of etcd', inFull, () => {
       const lease = scene.ctl('lease', 'grant', '600').split(' ')[1] ?? '';
       scene.ctl('put', '/a', 'kept');
       scene.ctl('put', '/a', value, '--lease', lease);
-      expect(await scene.preview(3)).toMatchObject({ same: 0, leased: 1, restores: 0 });
+      expect(await scene.preview(3)).toMatchObject({ same: 0, leased: 1, writes: 0 });
       await (await scene.preview(3, below(''), true)).run();
       scene.ctl('lease', 'revoke', lease);
       expect(scene.ctl('get', '/a')).toBe('/a\nkept\n');

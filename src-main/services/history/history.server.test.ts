@@ -81,10 +81,10 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
   }
 
   async function preview(revision: number, filter = below(''), includesLeased = false) {
-    const input = { clusterId, filter, revision, includesLeased };
+    const input = { clusterId, filter, revision, rules: { includesLeased } };
     const check = await finalItem(client, 'history.revertCheck', input);
     const run = (digest = check.digest) =>
-      finalItem(client, 'history.revert', { ...input, checkedAt: check.checkedAt, digest });
+      finalItem(client, 'history.revert', { ...input, checkedAt: check.revision, digest });
     return { ...check, run };
   }
 
@@ -101,7 +101,7 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     expect((await page(below('/app/db/h', { isKey: true }))).entries).toEqual([]);
 
     const edit = await preview(4);
-    expect(edit).toMatchObject({ restores: 1, deletes: 0 });
+    expect(edit).toMatchObject({ writes: 1, deletes: 0 });
     const { id } = await edit.run();
     await (await preview(5)).run();
     expect(await stored('/app/')).toEqual({ '/app/db/host': 'db1', '/app/db/user': 'shop' });
@@ -119,7 +119,7 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     ]);
     await put('/txn/a', 'theirs');
     const revert = await preview(revision, below('/txn/'));
-    expect(revert).toMatchObject({ restores: 2, skipped: 1 });
+    expect(revert).toMatchObject({ writes: 2, skipped: 1 });
     await put('/txn/b', 'theirs');
     await expect(revert.run('another preview')).rejects.toMatchObject({
       code: 'FailedPrecondition',
@@ -175,7 +175,7 @@ describe.each([...new Set([ANY_ENGINE, 'raftdeck'] as const)])('the history of %
     await client.call('leases.revoke', { clusterId, ids: [id] });
     const change = { clusterId, key: bytes('/lock'), revision: deletion };
     expect(await client.call('history.values', change)).toMatchObject({ formerLease: id });
-    expect(await preview(deletion)).toMatchObject({ restores: 0, leased: 1 });
+    expect(await preview(deletion)).toMatchObject({ writes: 0, leased: 1 });
     await (await preview(deletion, below(''), true)).run();
     expect((await etcd.get('/lock')).kvs).toMatchObject([{ lease: 0n }]);
   });

@@ -1,6 +1,9 @@
 /** Decides what reverting some changes of one key, newest first, makes of that key. */
+
 import { writtenLease } from '#common/leases/written-lease.ts';
+import { withholdsLeased } from '#common/plans/verdict.ts';
 import type { RevertVerdict } from '#contract/history/history.ts';
+import type { PlanRules } from '#contract/keys/plan.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
@@ -8,8 +11,7 @@ import type { Versions } from './versions.ts';
 
 type KeyState = Pick<KeyValue, 'value' | 'lease' | 'createRevision'>;
 
-export interface RevertRules {
-  includesLeased: boolean;
+export interface RevertRules extends PlanRules {
   /** Reverts a change even if the key has changed again. */
   isForced?: boolean;
   /** Returns whether a version must not be written again, because it is marked for deletion. */
@@ -25,7 +27,7 @@ interface RevertedChange extends Versions {
 
 export class KeyRevert {
   readonly key: Buffer;
-  /** Some of its changes are reverted only with `includesLeased`. */
+  /** Some of its changes are reverted only with the user's consent. */
   isLeased = false;
   /** It had a lease, and is restored without one. */
   losesLease = false;
@@ -132,7 +134,7 @@ export class KeyRevert {
       ? before !== null && lease === 0n && (needsConsent || leavesLease)
       : needsConsent || leavesLease;
     this.isLeased ||= isLeased;
-    if (isLeased && !this.#rules.includesLeased) {
+    if (isLeased && withholdsLeased(this.#rules)) {
       this.#obstacle ??= 'leased';
       return;
     }

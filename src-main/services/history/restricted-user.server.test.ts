@@ -59,7 +59,7 @@ describe.each(SERVERS)('the history of a restricted user on %s', (_, options, co
     );
 
     it('reverts the readable part of a revision, and undoes that', async () => {
-      const input = { filter, revision: (await stage()).upTo, includesLeased: false };
+      const input = { filter, revision: (await stage()).upTo };
       const finish = async <Item>({ items, ends }: { items: Item[]; ends: unknown[] }) => {
         await expect.poll(() => ends.length > 0).toBe(true);
         expect(ends).toEqual([undefined]);
@@ -69,7 +69,7 @@ describe.each(SERVERS)('the history of a restricted user on %s', (_, options, co
         const range = { key: Buffer.from('/apps/'), rangeEnd: Buffer.from('/services0') };
         return (await rig.direct.range(range)).kvs.map(({ key }) => text(key));
       };
-      const { checkedAt, digest } = await finish(rig.open('history.revertCheck', input));
+      const { revision: checkedAt, digest } = await finish(rig.open('history.revertCheck', input));
       const { id } = await finish(rig.open('history.revert', { ...input, checkedAt, digest }));
       expect(await keys()).toEqual(['/apps/orders/old', '/services/orders/old']);
       await finish(rig.open('keys.bulkUndo', { id }));

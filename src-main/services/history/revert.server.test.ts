@@ -21,14 +21,14 @@ async function open() {
   };
   const preview = async (
     revisions: number[],
-    rules: Partial<StreamInput<'history.revertCheck'>> = {},
+    more: Partial<StreamInput<'history.revertCheck'>> = {},
   ) => {
     const { client, clusterId } = scene;
     const revision = Math.max(...revisions);
     const selection = revisions.map((one) => ({ revision: one, keys: [] }));
-    const input = { clusterId, filter: below(''), revision, selection, includesLeased: false };
-    const check = await finalItem(client, 'history.revertCheck', { ...input, ...rules });
-    const { checkedAt, digest } = check;
+    const input = { clusterId, filter: below(''), revision, selection };
+    const check = await finalItem(client, 'history.revertCheck', { ...input, ...more });
+    const { revision: checkedAt, digest } = check;
     const page = { clusterId, revision, checkedAt, digest, offset: 0, limit: 40 };
     return {
       check,
@@ -37,10 +37,10 @@ async function open() {
           ({ key, verdict, ifOverwritten, summary }) =>
             [text(key), verdict, ifOverwritten, summary?.right].filter(Boolean).join(' '),
         ),
-      run: (choices: Pick<StreamInput<'history.revert'>, 'overwrites'> = {}) =>
+      run: (choices: Pick<StreamInput<'history.revert'>, 'rules'> = {}) =>
         finalItem(client, 'history.revert', {
           ...input,
-          ...rules,
+          ...more,
           ...choices,
           checkedAt,
           digest,
@@ -102,14 +102,14 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
       const overwrites = ['a', 'config', 'late', 'leader', 'stray', 'unselected'].map((name) =>
         Buffer.from(`/pg/${name}`),
       );
-      const named = await preview(revisions, { overwrites });
-      expect(named.check).toMatchObject({ restores: 4, deletes: 1, skipped: 1, changedAgain: 5 });
+      const named = await preview(revisions, { rules: { except: overwrites } });
+      expect(named.check).toMatchObject({ writes: 4, deletes: 1, skipped: 1, changedAgain: 5 });
 
       const { check, list, run } = await preview(revisions);
-      expect(check).toMatchObject({ restores: 1, deletes: 0, skipped: 5, changedAgain: 5 });
+      expect(check).toMatchObject({ writes: 1, deletes: 0, skipped: 5, changedAgain: 5 });
       await etcd.put('/pg/late', 'after the preview');
       const broken = await etcd.local('/pg/');
-      const outcome = await run({ overwrites });
+      const outcome = await run({ rules: { except: overwrites } });
       expect(outcome).toMatchObject({ changed: 4, conflicts: 1 });
       expect(Object.fromEntries(await etcd.local('/pg/'))).toEqual({
         '/pg/a': 'good a',
@@ -210,10 +210,10 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
       revisions.push(await revisionOf(etcd.delete(`/services/${name}`)));
     }
     scene.ctl('lease', 'revoke', leases.gone ?? '');
-    expect((await preview(revisions)).check).toMatchObject({ restores: 2, leased: 1 });
-    const rules = { includesLeased: true };
-    const { check, run } = await preview(revisions, rules);
-    expect(check).toMatchObject({ restores: 3, permanent: 1 });
+    expect((await preview(revisions)).check).toMatchObject({ writes: 2, leased: 1 });
+    const more = { rules: { includesLeased: true } };
+    const { check, run } = await preview(revisions, more);
+    expect(check).toMatchObject({ writes: 3, permanent: 1 });
     scene.ctl('lease', 'revoke', leases.late ?? '');
     expect(await run()).toMatchObject({ changed: 2, leaseEnded: 1 });
     const leaseOf = async (name: string) => (await etcd.get(`/services/${name}`)).kvs[0]?.lease;
@@ -247,12 +247,15 @@ describe.skipIf(!hasEtcd)('the revert of a selection', () => {
       scene.ctl(...command.split(' '));
     await scene.connect({ user: { name: 'net', password: 'word' } });
     const filter = { ...below(''), acceptsReadable: true };
-    const rules = { filter, includesLeased: true };
-    const denied = await preview(revisions, rules);
-    expect(denied.check).toMatchObject({ restores: 3, unwritable: 1, forbidden: { count: 1 } });
+    const more = { filter, rules: { includesLeased: true } };
+    const denied = await preview(revisions, more);
+    expect(denied.check).toMatchObject({ writes: 3, unwritable: 1, forbidden: { count: 1 } });
     await expect(denied.run()).rejects.toMatchObject({ code: 'PermissionDenied' });
-    const { check, run } = await preview(revisions, { ...rules, skipsUnwritable: true });
-    expect(check).toMatchObject({ restores: 2, unwritable: 1, permanent: 1 });
+    const { check, run } = await preview(revisions, {
+      filter,
+      rules: { ...more.rules, skipsUnwritable: true },
+    });
+    expect(check).toMatchObject({ writes: 2, unwritable: 1, permanent: 1 });
     await run();
     const keys = scene.ctl('--user=net:word', 'get', '--prefix', '--keys-only', '/calico/');
     expect(keys.split(/\s+/).filter(Boolean)).toEqual(['/calico/ipam/1', '/calico/ipam/2']);

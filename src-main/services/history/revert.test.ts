@@ -57,14 +57,14 @@ class Store extends MemoryHistory {
     // Older revisions of a large database are read from lists of keys.
     this.beat(2 * CHEAP_REVISIONS);
     const revision = Math.max(...selection.map((one) => one.revision));
-    const input = { clusterId: '', filter, revision, selection, includesLeased: false };
+    const input = { clusterId: '', filter, revision, selection };
     const previewed = new PreviewedKeys();
     let check = {} as RevertCheck;
     for await (check of checkRevert(this.source, input, previewed, signal));
     const rows = new Map(this.rows);
     for await (const { key, put } of revertChanges(
       this.source,
-      { ...input, ...check, stays: false },
+      { ...input, checkedAt: check.revision, digest: check.digest, stays: false },
       previewed,
     )) {
       rows.set(text(key), put && put !== 'stays' ? { value: `${put.value}`, life: 0 } : undefined);
@@ -130,7 +130,7 @@ describe('the revert of a selection', () => {
     store.write({ '/routes/1': 'later', '/routes/54': 'by hand' });
     const { check, values } = await store.revert(store.select(revisions));
     expect(values).toEqual({ ...expected, '/routes/1': 'later', '/routes/54': 'by hand' });
-    expect(check).toMatchObject({ total: 30, restores: 29, skipped: 1, deletes: 0 });
+    expect(check).toMatchObject({ total: 30, writes: 29, skipped: 1, deletes: 0 });
   });
 
   it('reads the keys of a script that overwrote each of them together, also beside other writes', async () => {
@@ -155,7 +155,7 @@ describe('the revert of a selection', () => {
     const revisions = ['a', 'b', 'theirs', 'c'].map((value) => store.write({ '/k': value }));
     const { check, values } = await store.revert(store.select(revisions.filter((_, i) => i % 2)));
     expect(values).toEqual({ '/k': 'theirs' });
-    expect(check).toMatchObject({ restores: 1, partial: 1, skipped: 0 });
+    expect(check).toMatchObject({ writes: 1, partial: 1, skipped: 0 });
   });
 
   it('refuses if one of its revisions has been compacted', async () => {

@@ -4,12 +4,12 @@ import { createHash } from 'node:crypto';
 import { compareBytes } from '#base/bytes.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { RevertCheck, RevertVerdict } from '#contract/history/history.ts';
-import { MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { historyMessage } from '#messages/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { locate } from '../compare/scan.ts';
-import type { BulkChange } from '../keys/bulk-change.ts';
+import { PlanTally } from '../keys/bulk/plan-tally.ts';
+import { type BulkChange, writeOf } from '../keys/bulk-change.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
 import { UsableLeases } from '../keys/usable-leases.ts';
 import { failure } from '../shared/errors.ts';
@@ -45,36 +45,24 @@ export async function* checkRevert(
   const [{ key: readableKey }] = await listedRanges(source, input.filter);
   const { revision: checkedAt } = await locate(source.etcd, readableKey, signal);
   if (checkedAt < input.revision) throw previousUnknown(input.revision);
-  const counts = {
-    restores: 0,
-    deletes: 0,
-    skipped: 0,
-    changedAgain: 0,
-    same: 0,
-    leased: 0,
-    partial: 0,
-    permanent: 0,
-    unwritable: 0,
-    terminating: 0,
-    maybeTerminating: 0,
-    unchecked: 0,
-    uncertain: 0,
-  };
-  const sample: RevertCheck['sample'] = [];
+  const { rules = {} } = input;
+  const tally = new PlanTally({ rules, role });
+  const counts = tally.totals;
   const hash = createHash('sha256');
   const revert = { ...input, checkedAt };
   const plan = await startPlan(source, revert, role, signal);
   const keys: PlannedKey[] = [];
-  const total = new Set(plan.changes.map(({ key }) => nameOf(key))).size;
+  counts.revision = checkedAt;
+  counts.total = new Set(plan.changes.map(({ key }) => nameOf(key))).size;
   const netSince = netSinceByKey(input, plan);
   let intermediate: RevertCheck['intermediate'];
-  const totals = () => ({ ...counts, sample: [...sample], checkedAt, scanned: keys.length, total });
   const verdictOf = ({ key, verdict }: KeyRevert): RevertVerdict =>
     (verdict === 'restore' || verdict === 'delete') && !role.keys.canWrite(key)
       ? 'unwritable'
       : verdict;
   for await (const { reverted, forced, isUnchecked } of revertKeys(source, revert, plan, signal)) {
-    if (keys.length % LOOKUP_KEYS === 0) yield { ...totals(), isDone: false, digest: '' };
+    if (keys.length % LOOKUP_KEYS === 0) yield { ...tally.report(false), digest: '' };
+    counts.scanned += 1;
     const { key, value } = reverted;
     const { revision, losesLease } = forced ?? reverted;
     const verdict = verdictOf(reverted);
@@ -83,26 +71,24 @@ export async function* checkRevert(
     if (forced !== null) counts.changedAgain += 1;
     if (reverted.isLeased) counts.leased += 1;
     if (verdict !== 'restore' && verdict !== 'delete' && verdict !== 'leased') counts[verdict] += 1;
-    if (change === null || (verdict === 'unwritable' && input.skipsUnwritable)) continue;
+    if (change === null || (verdict === 'unwritable' && rules.skipsUnwritable)) continue;
     if (reverted.valueRevision >= (netSince.get(nameOf(key)) ?? Number.POSITIVE_INFINITY)) {
       intermediate ??= { count: 0, key, revision: reverted.valueRevision };
       intermediate.count += 1;
     }
-    role.noteWrite(key);
     if (losesLease) counts.permanent += 1;
     if (isUnchecked) counts.unchecked += 1;
     if (reverted.isPartial) counts.partial += 1;
-    if (input.skipsTerminating && value && source.values.decrypt({ key, value }) === null)
+    if (rules.skipsTerminating && value && source.values.decrypt({ key, value }) === null)
       counts.maybeTerminating += 1;
-    const isDeleted = change.put === null;
-    counts[isDeleted ? 'deletes' : 'restores'] += 1;
-    if (sample.length < MAX_BULK_SAMPLE) sample.push({ key, isDeleted });
+    const planned = { key, verdict: writeOf(change) };
+    tally.count(key, planned);
+    tally.list(planned);
     if (forced === null) hash.update(encodeRecord(change));
   }
-  const verdict = role.verdict();
   const digest = hash.digest('hex');
   previewed.keep({ ...revert, digest }, plan, keys);
-  yield { ...totals(), isDone: true, digest, intermediate, ...verdict };
+  yield { ...tally.report(true), digest, intermediate };
 }
 
 /** Yields the previewed changes. It throws at the end if they differ from the preview, so stage them before writing. */
@@ -117,7 +103,8 @@ export async function* revertChanges(
   const plan = previewed.take(input) ?? (await startPlan(source, input, role));
   for await (const { reverted, forced } of revertKeys(source, input, plan)) {
     const change = reverted.toChange(input.checkedAt);
-    if (change === null || (input.skipsUnwritable && !role.keys.canWrite(change.key))) continue;
+    if (change === null || (input.rules?.skipsUnwritable && !role.keys.canWrite(change.key)))
+      continue;
     if (forced === null) hash.update(encodeRecord(change));
     yield change;
   }
@@ -191,11 +178,12 @@ async function* revertKeys(
   signal?: AbortSignal,
 ): AsyncGenerator<KeyPlan> {
   const isTerminating = (version: KeyValue) =>
-    revert.skipsTerminating === true && deletionMarkOf(source.values.decrypt(version)) === 'marked';
-  const rules = { ...revert, isTerminating };
+    revert.rules?.skipsTerminating === true &&
+    deletionMarkOf(source.values.decrypt(version)) === 'marked';
+  const rules = { ...revert.rules, isTerminating };
   const lookup = new KeyLookup(source.etcd, { keysOnly: false });
   const forcedRules = { ...rules, isForced: true };
-  const overwritten = new Set(revert.overwrites?.map(nameOf));
+  const overwritten = new Set(revert.rules?.except?.map(nameOf));
   let isUnchecked = false;
   const choose = ([kept, forced]: [KeyRevert, KeyRevert]): KeyPlan =>
     kept.verdict === 'skipped'

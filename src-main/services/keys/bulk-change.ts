@@ -1,4 +1,5 @@
 /** The changes that a bulk operation makes, and how they are batched into transactions of bounded size. */
+import type { PlannedWrite } from '#contract/keys/plan.ts';
 import {
   Compare,
   Compare_CompareResult,
@@ -52,6 +53,11 @@ export interface BulkStep {
 /** Returns the number of keys that a step changes. */
 export function sizeOf({ changes }: BulkStep): number {
   return changes.reduce((sum, { put }) => sum + (put === 'stays' ? 0 : 1), 0);
+}
+
+export function writeOf({ put, old }: BulkChange): PlannedWrite {
+  if (put === null) return 'delete';
+  return old === null ? 'add' : 'change';
 }
 
 /** Returns the lease that a put attaches its key to, or 0. */

@@ -64,7 +64,7 @@ describe('when the cluster is re-created', () => {
     const bulk = newBulk(etcd);
     const id = bulk.imports.open();
     await bulk.imports.add(id, Buffer.from('{"key":"a","value":"1"}\n'));
-    const input = { id, overwrite: true, except: [] };
+    const input = { id, rules: { overwrite: true } };
     const { revision } = await lastItem<ImportCheck>((sink) => bulk.checkImport(input, sink));
     let recreated: Promise<void> | undefined;
     const run = lastItem<BulkProgress>((sink) => {

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { BulkAction, BulkCheck, BulkProgress, BulkScope } from '#contract/keys/bulk.ts';
+import type { BulkAction, BulkProgress, BulkScope } from '#contract/keys/bulk.ts';
+import type { PlanPreview } from '#contract/keys/plan.ts';
 import { type RangeRequest, RangeRequest_SortTarget } from '#proto/etcd/rpc.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import type { CallOptions } from '#remote/fail-over.ts';
@@ -100,10 +101,10 @@ describe('leases of keys that are read without their values', () => {
     async (scope) => {
       const bulk = newBulk(etcd);
       const check = (action: BulkAction) =>
-        lastItem<BulkCheck>((sink) => bulk.check({ scope, action }, sink));
+        lastItem<PlanPreview>((sink) => bulk.check({ scope, action }, sink));
       expect(await check({ kind: 'delete' })).toMatchObject({ onLease: 2 });
-      const { revision, changes } = await check(detach);
-      expect(changes).toBe(2);
+      const { revision, writes } = await check(detach);
+      expect(writes).toBe(2);
       const done = await lastItem<BulkProgress>((sink) =>
         bulk.run({ scope, action: detach, revision }, sink),
       );

@@ -53,11 +53,11 @@ describe('a server with custom request limits', () => {
     const bulk = newBulk(etcd);
     const id = bulk.imports.open({ format: 'jsonl' });
     await bulk.imports.add(id, Buffer.from(text));
-    const file = { id, overwrite: false };
+    const file = { id };
     const checked = await lastItem<ImportCheck>((sink) => bulk.checkImport(file, sink));
-    expect(checked).toMatchObject({ adds: 1, faultCount: 0 });
+    expect(checked).toMatchObject({ writes: 1, faultCount: 0 });
     const { revision } = checked;
-    await lastItem((sink) => bulk.runImport({ ...file, except: [], revision }, sink));
+    await lastItem((sink) => bulk.runImport({ ...file, revision }, sink));
     expect((await etcd.range(ALL)).kvs[0]?.value.toString()).toBe(LARGE);
   });
 });

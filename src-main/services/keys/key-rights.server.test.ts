@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '#base/clock.ts';
-import type { BulkCheck, BulkProgress, BulkScope } from '#contract/keys/bulk.ts';
+import type { BulkProgress, BulkScope } from '#contract/keys/bulk.ts';
+import type { PlanPreview } from '#contract/keys/plan.ts';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { AuthService } from '#proto/etcd/auth.ts';
 import { Access } from '#remote/access.ts';
@@ -44,12 +45,12 @@ describe.skipIf(!hasEtcd)('a user with permissions on only one prefix', () => {
     const lines = ['/app/a', '/app/b', '/app/e'].map((key) => `{"key":"${key}","value":"file"}`);
     const id = bulk.imports.open({ format: 'jsonl' });
     await bulk.imports.add(id, Buffer.from(lines.join('\n')));
-    const file = { id, overwrite: true };
+    const file = { id, rules: { overwrite: true } };
     const checked = await lastItem<ImportCheck>((sink) => bulk.checkImport(file, sink));
-    expect(checked).toMatchObject({ adds: 2, changes: 1, isDone: true });
+    expect(checked).toMatchObject({ writes: 3, replaces: 1, isDone: true });
     const { revision } = checked;
     const done = await lastItem<BulkProgress>((sink) =>
-      bulk.runImport({ ...file, except: [], revision }, sink),
+      bulk.runImport({ ...file, revision }, sink),
     );
     expect(done).toMatchObject({ changed: 3, conflicts: 0, ended: 'done' });
   });
@@ -59,10 +60,10 @@ describe.skipIf(!hasEtcd)('a user with permissions on only one prefix', () => {
     const prefixes = ['/app/x/', '/app/y/'].map((text) => ({ prefix: Buffer.from(text) }));
     const scope: BulkScope = { kind: 'several', ranges: prefixes, keys: [Buffer.from('/app/z')] };
     const action = { kind: 'delete' } as const;
-    const { changes, revision } = await lastItem<BulkCheck>((sink) =>
+    const { deletes, revision } = await lastItem<PlanPreview>((sink) =>
       bulk.check({ scope, action }, sink),
     );
-    expect(changes).toBe(3);
+    expect(deletes).toBe(3);
     const done = await lastItem<BulkProgress>((sink) =>
       bulk.run({ scope, action, revision }, sink),
     );

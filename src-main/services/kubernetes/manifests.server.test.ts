@@ -107,12 +107,11 @@ describe.skipIf(!hasEtcd)('an export of Kubernetes objects', () => {
         clusterId,
         filter,
         revision: amid + 2,
-        includesLeased: false,
-        skipsTerminating: true,
+        rules: { skipsTerminating: true },
       };
       const { items, ends } = servers.client.open('history.revertCheck', revert);
       await until('the check ends', () => ends.length > 0 || undefined);
-      expect(items.at(-1)).toMatchObject({ restores: 0, terminating: 1 });
+      expect(items.at(-1)).toMatchObject({ writes: 0, terminating: 1 });
       const restored = await keys('restore', container, '--rev', `${amid}`);
       expect(restored).toMatchObject({
         code: 0,
@@ -272,14 +271,13 @@ describe.skipIf(!hasEtcd)('an export of Kubernetes objects', () => {
         clusterId,
         filter: { prefix: Buffer.from(NAMESPACE), isKey: true, onlyDeletions: false },
         revision: intact + 3,
-        includesLeased: false,
-        skipsTerminating: true,
+        rules: { skipsTerminating: true },
       });
       await until('the check ends', () => ends.length > 0 || undefined);
       return items.at(-1);
     };
     expect(await exportAmid()).toMatchObject({ isComplete: false, earlierRevision: undefined });
-    expect(await checkRevert()).toMatchObject({ restores: 1, maybeTerminating: 1 });
+    expect(await checkRevert()).toMatchObject({ writes: 1, maybeTerminating: 1 });
     for (const command of [`restore ${NAMESPACE}`, `copy --prefix /registry/ --to /registry/`]) {
       const { stderr } = await keys(...command.split(' '), '--rev', `${intact + 2}`, '--dry-run');
       expect(stderr, command).toContain('encrypted, and may be marked for deletion');
@@ -287,7 +285,7 @@ describe.skipIf(!hasEtcd)('an export of Kubernetes objects', () => {
 
     await loadKey(clusterId, 'key1');
     expect(await exportAmid()).toMatchObject({ isComplete: false, earlierRevision: intact });
-    expect(await checkRevert()).toMatchObject({ restores: 0, terminating: 1 });
+    expect(await checkRevert()).toMatchObject({ writes: 0, terminating: 1 });
   });
 
   it('warns if an import or a copy writes a version that is marked for deletion', async () => {

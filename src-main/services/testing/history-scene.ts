@@ -83,9 +83,9 @@ export class HistoryScene {
 
   async preview(revision: number, filter = below(''), includesLeased = false, names?: string[]) {
     const keys = names?.map(bytes);
-    const input = { clusterId: this.clusterId, filter, revision, includesLeased, keys };
+    const input = { clusterId: this.clusterId, filter, revision, rules: { includesLeased }, keys };
     const check = await finalItem(this.client, 'history.revertCheck', input);
-    const { checkedAt, digest } = check;
+    const { revision: checkedAt, digest } = check;
     const run = () => finalItem(this.client, 'history.revert', { ...input, checkedAt, digest });
     return { ...check, run };
   }

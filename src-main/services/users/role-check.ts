@@ -25,6 +25,7 @@ export class RoleCheck {
   readonly #user: string;
   readonly #forbidden: ForbiddenKeys = { count: 0, keys: [] };
   #hasUnreadable = false;
+  #onForbiddenLease: Uint8Array | undefined;
 
   /** Without arguments, everything is allowed. */
   constructor(user = '', keys = new KeyAccess(null)) {
@@ -41,7 +42,13 @@ export class RoleCheck {
 
   /** For the final result of a preview. Empty if no key is forbidden. */
   verdict(): RoleVerdict {
-    if (this.#forbidden.count === 0) return {};
+    if (this.#forbidden.count === 0) {
+      if (this.#onForbiddenLease === undefined) return {};
+      const key = shorten(displayBytes(this.#onForbiddenLease));
+      const message = usersMessage('forbiddenLease', { user: displayText(this.#user), key });
+      const error = failure('PermissionDenied', message, usersMessage('forbiddenLeaseHint'));
+      return { denial: { error: toContractError(error), isReviewer: false } };
+    }
     const isReviewer = this.keys.isReadOnly && !this.#hasUnreadable;
     return {
       forbidden: this.#forbidden,
@@ -56,6 +63,11 @@ export class RoleCheck {
     this.#hasUnreadable ||= !this.keys.canRead(key);
     // The key is copied, because it may be a view into an entire response.
     if (forbidden.keys.length < MAX_KEPT_KEYS) forbidden.keys.push(Uint8Array.from(key));
+  }
+
+  /** Notes a key of a preview whose lease the user may not give to another key. */
+  noteForbiddenLease(key: Uint8Array): void {
+    this.#onForbiddenLease ??= Uint8Array.from(key);
   }
 
   /** Throws PermissionDenied if a forbidden key was noted. */

@@ -1,5 +1,6 @@
 import type { Unconfirmed } from '#api/confirming-transport.ts';
 import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
+import type { PlanRules } from '#contract/keys/plan.ts';
 import { ROOT } from '#contract/users/rights.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
 import { guardMessages } from './guard-messages.ts';
@@ -73,16 +74,17 @@ function grantsRoot({ roles, seen = [] }: RolesInput): boolean {
 interface BulkInput {
   scope: BulkScope;
   action: BulkAction;
+  rules?: PlanRules;
 }
 
 type BulkMessage = 'do_keys_bulkRun' | 'expireKeys' | Extract<keyof GuardMessages, `one_${string}`>;
 
 /** One stream makes all bulk changes, including those of a single key and the delayed deletion by a lease. */
-function bulkMessage({ scope, action }: BulkInput): BulkMessage {
+function bulkMessage({ scope, action, rules }: BulkInput): BulkMessage {
   const isOne = scope.kind === 'keys' && scope.keys.length === 1;
   if (action.kind === 'lease' && (action.lease !== null || action.ttl !== undefined)) {
     return isOne ? 'one_expire' : 'expireKeys';
   }
   if (!isOne) return 'do_keys_bulkRun';
-  return 'replace' in action && action.replace ? 'one_overwrite' : `one_${action.kind}`;
+  return action.kind !== 'lease' && rules?.overwrite ? 'one_overwrite' : `one_${action.kind}`;
 }

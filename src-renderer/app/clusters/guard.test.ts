@@ -26,16 +26,19 @@ describe('the guard', () => {
   });
 
   it.each([
-    [1, { kind: 'move', replace: false }, 'The key will be renamed.'],
-    [1, { kind: 'copy', replace: true }, 'Another key will be overwritten.'],
+    [1, { kind: 'move' }, 'The key will be renamed.'],
+    [1, { kind: 'copy', overwrite: true }, 'Another key will be overwritten.'],
     [1, { kind: 'lease', lease: null }, 'The key will no longer expire.'],
     [2, { kind: 'lease', lease: null, ttl: 15 }, 'will be deleted when it expires'],
     [2, { kind: 'lease', lease: '7b' }, 'will be deleted when it expires'],
     [2, { kind: 'delete' }, 'many keys'],
-  ])('describes the change of %i keys with %j', (length, action, text) => {
+  ])('describes the change of %i keys with %j', (length, change, text) => {
     const w = new I18n().messages(guardMessages);
+    const { overwrite, ...action } = { overwrite: false, ...change };
     const scope = { kind: 'keys', keys: Array.from({ length }, (_, i) => Uint8Array.of(i)) };
-    expect(actionText(w, { name: 'keys.bulkRun', input: { scope, action } })).toContain(text);
+    expect(
+      actionText(w, { name: 'keys.bulkRun', input: { scope, action, rules: { overwrite } } }),
+    ).toContain(text);
   });
 
   it.each([

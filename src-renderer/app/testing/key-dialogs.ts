@@ -1,7 +1,9 @@
 /** The dialogs that write keys or their decoding settings. */
+
 import { ContractCallError } from '#api/client.ts';
 import EncryptionDialog from '#components/kubernetes/EncryptionDialog.svelte';
 import { DecoderClient } from '#components/values/decoder-client.svelte.ts';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import type { StreamName } from '#contract/streams.ts';
 import { utf8Encode } from '#lib/bytes.ts';
@@ -50,7 +52,7 @@ const DETAIL: KeyDetail = {
   lease: null,
   revision: 9,
 };
-const CHECKED = { scanned: 1, total: 1, revision: 9, sample: [], isDone: true };
+const CHECKED = { ...NO_COUNTS, scanned: 1, total: 1, revision: 9, sample: [], isDone: true };
 
 function preview(fake: FakeClient, name: StreamName, check: object): void {
   fake.lastStream(name).push({ ...CHECKED, ...check });
@@ -126,13 +128,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
       const scope = { kind: 'keys' as const, keys: [key] };
       const model = new BulkModel(fake.client, clusterId, { scope, kind: 'delete', from: '/' });
       const dialog = renderInApp(BulkDialog, { ...common, model, commandTarget });
-      preview(fake, 'keys.bulkCheck', {
-        changes: 1,
-        replaces: 0,
-        occupied: 0,
-        same: 0,
-        onLease: 0,
-      });
+      preview(fake, 'keys.bulkCheck', { deletes: 1 });
       return submitted(dialog, 'bulk-run');
     },
   },
@@ -146,7 +142,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
       const dialog = await submitted(renderInApp(OneKeyDialog, props), 'one-key-submit', {
         'one-key-name': '/b',
       });
-      preview(fake, 'keys.bulkCheck', { changes: 1, replaces: 0, occupied: 0 });
+      preview(fake, 'keys.bulkCheck', { writes: 1 });
       return dialog;
     },
   },
@@ -158,7 +154,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
       fake.answer('keys.importOpen', () => ({ id: 'i1' }));
       const run = new ImportRun(fake.client, clusterId);
       await run.uploadFile(new File([], 'keys.json'));
-      const counts = { adds: 1, changes: 0, conflicts: 0, same: 0, kept: 0, faultCount: 0 };
+      const counts = { writes: 1, conflicts: 0, faultCount: 0 };
       preview(fake, 'keys.importCheck', { ...counts, file: null, read: 1, faults: [] });
       return submitted(renderInApp(ImportDialog, { ...common, run, commandTarget }), 'import-run');
     },
@@ -193,8 +189,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
       const filter = { prefix: key, isKey: false, onlyDeletions: false };
       const target = { revision: 5, filter, verb: 'revert' } as const;
       const dialog = renderInApp(RevertDialog, { ...common, client: fake.client, cluster, target });
-      const counts = { restores: 1, deletes: 0, skipped: 0, uncertain: 0, leased: 0 };
-      preview(fake, 'history.revertCheck', { ...counts, checkedAt: 9, digest: '' });
+      preview(fake, 'history.revertCheck', { writes: 1, digest: '' });
       return submitted(dialog, 'revert-run');
     },
   },
@@ -203,12 +198,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
     request: 'compare.apply',
     report: 'Applying the differences in dev',
     submit(fake) {
-      const none = { keys: 0, leased: 0, sample: [] };
-      fake.answer('compare.preview', () => ({
-        left: none,
-        right: none,
-        changed: { ...none, keys: 1 },
-      }));
+      fake.answer('compare.applyCheck', () => ({ ...CHECKED, writes: 1, offered: { change: 1 } }));
       const side = { clusterId, prefix: key };
       const progress = { isDone: true, revisions: { left: 5, right: 9 } };
       const result = { id: 'd1', sides: { left: side, right: side }, progress };
@@ -234,7 +224,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
             folders: [],
             keys: [],
           },
-          effects: { overwrite: true },
+          effects: { change: true },
         },
       });
       return submitted(dialog, 'apply-run');

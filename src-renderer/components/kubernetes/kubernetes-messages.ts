@@ -43,21 +43,6 @@ const en = {
   openContents: 'Export with contents…',
   terminating:
     'This version is marked for deletion, so Kubernetes would delete it again, with any contents. Export it instead.',
-  skipsTerminating: {
-    one: '1 object is skipped, because that version is marked for deletion. Export it as a manifest instead.',
-    other:
-      '{n} objects are skipped, because those versions are marked for deletion. Export them as manifests instead.',
-  },
-  writesTerminating: {
-    one: '1 object is marked for deletion, so Kubernetes will delete it again, with any contents.',
-    other:
-      '{n} objects are marked for deletion, so Kubernetes will delete them again, with any contents.',
-  },
-  maybeTerminating: {
-    one: '1 encrypted object may be marked for deletion, and Kubernetes would then delete it again. Exporting it as a manifest is safer.',
-    other:
-      '{n} encrypted objects may be marked for deletion, and Kubernetes would then delete them again. Exporting them as manifests is safer.',
-  },
   incomplete: 'Incomplete',
   earlier: 'Use revision {revision}, from before the deletion',
   more: 'The file has {n} more.',
@@ -102,10 +87,6 @@ const zh: Translation<typeof en> = {
   anyContents: '包含其内容',
   openContents: '连同内容导出…',
   terminating: '此版本已被标记为删除，Kubernetes 会再次删除它及其内容。请改用导出。',
-  skipsTerminating: '已跳过 {n} 个对象，因为相应版本已被标记为删除。请改为导出清单。',
-  writesTerminating: '{n} 个对象已被标记为删除，Kubernetes 会再次删除它们及其内容。',
-  maybeTerminating:
-    '{n} 个加密对象可能已被标记为删除，若是如此，Kubernetes 会再次删除它们。导出为清单更安全。',
   incomplete: '不完整',
   earlier: '使用删除之前的修订版本 {revision}',
   more: '文件中还有 {n} 个。',

@@ -1,11 +1,7 @@
 import { type ChangeCheck, ChangeRun, type Handlers } from './change-run.svelte.ts';
 
-const FINISHED: ChangeCheck = { scanned: 0, total: 0, revision: 0, isDone: true };
-
 /** A change whose preview is a single call instead of a stream. */
-export abstract class CallCheckedRun<Preview extends object> extends ChangeRun<
-  ChangeCheck & Preview
-> {
+export abstract class CallCheckedRun<Preview extends ChangeCheck> extends ChangeRun<Preview> {
   #checking = new AbortController();
 
   protected abstract readPreview(signal: AbortSignal): Promise<Preview>;
@@ -15,14 +11,14 @@ export abstract class CallCheckedRun<Preview extends object> extends ChangeRun<
     super.dispose();
   }
 
-  protected openCheck({ onItems, onEnd }: Handlers<ChangeCheck & Preview>): void {
+  protected openCheck({ onItems, onEnd }: Handlers<Preview>): void {
     this.#checking.abort();
     this.#checking = new AbortController();
     const { signal } = this.#checking;
     this.readPreview(signal).then(
       (preview) => {
         if (signal.aborted) return;
-        onItems([{ ...FINISHED, ...preview }]);
+        onItems([preview]);
         onEnd(null);
       },
       (error: unknown) => {

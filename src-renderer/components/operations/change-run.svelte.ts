@@ -2,8 +2,9 @@ import { Call, type Write } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { ContractCallError } from '#api/errors.ts';
 import { Task } from '#api/task.svelte.ts';
+import type { CompareSummary } from '#contract/compare/compare.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
-import type { RoleVerdict } from '#contract/users/users.ts';
+import type { PlanPreview, PlanRules } from '#contract/keys/plan.ts';
 
 /**
  * `form` waits for input, and `checked` shows the preview. `ended` and `undone` mean that the change or its undo has
@@ -20,15 +21,7 @@ export type ChangePhase =
   | 'undoing'
   | 'undone';
 
-/** The fields common to all previews. */
-export interface ChangeCheck extends RoleVerdict {
-  scanned: number;
-  total: number;
-  revision: number;
-  isDone: boolean;
-  /** Set by the preview of an undo, see BulkProgress. */
-  mayRestoreDeleted?: true;
-}
+export type ChangeCheck = PlanPreview<CompareSummary>;
 
 export interface Handlers<T> {
   onItems(items: readonly T[]): void;
@@ -43,6 +36,7 @@ export interface Handlers<T> {
 export abstract class ChangeRun<Check extends ChangeCheck> {
   phase = $state<ChangePhase>('form');
   check = $state.raw<Check | null>(null);
+  rules = $state.raw<PlanRules>({});
   progress = $state.raw<BulkProgress | null>(null);
   error = $state.raw<unknown>(null);
   /** Whether `error` prevented the change from starting, so that it can be retried. */
@@ -59,6 +53,8 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   protected readonly writeAction: Write['action'] = 'keys.bulkRun';
   /** The ID of the operation being undone. An undo may take several attempts. */
   #undoId: string | null = null;
+  /** The preview that is being repeated with other rules. */
+  #former = $state.raw<Check | null>(null);
   /** The user has cancelled an operation that has not reported its ID yet. */
   #isCancelPending = false;
 
@@ -69,8 +65,6 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
 
   protected abstract openCheck(handlers: Handlers<Check>): void;
   protected abstract openRun(revision: number, handlers: Handlers<BulkProgress>): void;
-  /** The number of writes in the preview, or 0 if the change cannot run. */
-  protected abstract get writes(): number;
 
   /** Called when a preview is complete. */
   protected checked(): void {}
@@ -80,6 +74,18 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   /** A move takes two writes per key: a put and a delete. */
   get writesPerKey(): number {
     return 1;
+  }
+
+  /** The number of writes in the preview, or 0 if the change cannot run. */
+  get writes(): number {
+    const { writes = 0, deletes = 0, uncertain = 0 } = this.preview ?? {};
+    return (writes + deletes + uncertain) * this.writesPerKey;
+  }
+
+  /** The finished preview. It stays while another rule is being previewed, so that the rule's control keeps the focus. */
+  get preview(): Check | null {
+    if (this.phase === 'checking') return this.#former;
+    return this.check?.isDone ? this.check : null;
   }
 
   get isWriting(): boolean {
@@ -148,6 +154,15 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
     });
   }
 
+  /** Changes some rules, and previews the change again. */
+  setRules(rules: PlanRules): void {
+    const { preview } = this;
+    this.rules = { ...this.rules, ...rules };
+    this.edited();
+    this.startCheck();
+    this.#former = preview;
+  }
+
   /** Runs the previewed change. */
   run(): void {
     const { check } = this;
@@ -197,6 +212,7 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   protected begin(phase: ChangePhase): void {
     this.task.cancel();
     this.check = null;
+    this.#former = null;
     this.error = null;
     this.isRefused = false;
     this.phase = phase;

@@ -87,7 +87,7 @@ describe('bulk operations', () => {
 
   it('count a moved key once, although it takes two writes', () => {
     const [from, to] = [utf8Encode('/m/'), utf8Encode('/n/')];
-    const move = operation('b1', 'done', { action: { kind: 'move', from, to, replace: false } });
+    const move = operation('b1', 'done', { action: { kind: 'move', from, to } });
     const undo = {
       ...undoing('b2', 'b1'),
       scanned: 4_000,
@@ -137,7 +137,7 @@ it('the title of an operation names its action and its keys', () => {
   const title = (one: KeyOperation, ...others: KeyOperation[]) =>
     operationTitle(w, one, [one, ...others], 12);
   const [from, to] = [utf8Encode('/m/'), utf8Encode('/a/very/long/folder/')];
-  const move = operation('b1', 'done', { action: { kind: 'move', from, to, replace: false } });
+  const move = operation('b1', 'done', { action: { kind: 'move', from, to } });
   expect(title(operation('b1'))).toBe('Delete 5,000 keys under /a/');
   expect(title(operation('b1', null, { total: 0 }))).toBe('Delete keys under /a/');
   expect(title(move)).toBe('Move /m/ → …/folder/');

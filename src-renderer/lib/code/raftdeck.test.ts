@@ -69,13 +69,14 @@ it('a copied move command preserves random scopes and key names through bash and
   ];
   for (let i = 0; i < 90; i++) {
     const scope = (scopes[i % 3] as () => BulkScope)();
-    const action = { kind: 'move', from: some(), to: some(), replace: i % 2 === 0 } as const;
-    const { operands, flags } = await read(changeCommand(target, scope, action));
+    const action = { kind: 'move', from: some(), to: some() } as const;
+    const rules = { overwrite: i % 2 === 0 };
+    const { operands, flags } = await read(changeCommand(target, scope, action, rules));
     expect(partsOf(scopeOf(operands, flags))).toEqual(partsOf(scope));
     expect(parseArgument(flags.to ?? '', flags).toHex()).toBe(action.to.toHex());
     if (flags.from !== undefined)
       expect(parseArgument(flags.from, flags).toHex()).toBe(action.from.toHex());
-    expect(flags.overwrite === true).toBe(action.replace);
+    expect(flags.overwrite === true).toBe(rules.overwrite);
   }
 });
 
@@ -91,24 +92,30 @@ it('copied delete, undo, export and import commands contain only the necessary f
       'export --cluster dev --all --rev 7 --output keys.yaml',
     ],
     [
-      importCommand(target, 'a.jsonl', {
-        overwrite: true,
-        except: [utf8Encode('/ü')],
-        format: 'etcdctl',
-        to: utf8Encode('/b/'),
-        skipErrors: true,
-      }),
+      importCommand(
+        target,
+        'a.jsonl',
+        {
+          format: 'etcdctl',
+          to: utf8Encode('/b/'),
+          skipErrors: true,
+        },
+        { overwrite: true, except: [utf8Encode('/ü')] },
+      ),
       `import --cluster dev --escapes --format etcdctl --to /b/ --skip-errors --overwrite --except '/\\xc3\\xbc' a.jsonl`,
     ],
     [
-      importCommand(target, 'a.yaml', {
-        overwrite: true,
-        except: [],
-        format: null,
-        to: new Uint8Array(),
-        skipErrors: false,
-        deletion: { prefix: utf8Encode('/a/'), isAll: true, except: [utf8Encode('/a/b')] },
-      }),
+      importCommand(
+        target,
+        'a.yaml',
+        {
+          format: null,
+          to: new Uint8Array(),
+          skipErrors: false,
+          folder: utf8Encode('/a/'),
+        },
+        { overwrite: true, delete: true, except: [utf8Encode('/a/b')] },
+      ),
       'import --cluster dev --overwrite --delete --prefix /a/ --except /a/b a.yaml',
     ],
   ];

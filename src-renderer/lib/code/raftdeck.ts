@@ -2,10 +2,11 @@
  * Generates the `raftdeck keys` command for a bulk operation. Unlike a script around etcdctl, it has the UI's conflict
  * checks, resume and undo. Keys are escaped to plain ASCII, so they work in every shell.
  */
+import { withholdsLeased } from '#common/plans/verdict.ts';
 import type { ClusterKind } from '#contract/clusters/summary.ts';
 import type { BulkAction, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
 import { MAX_COMMAND_KEYS } from '#contract/keys/bulk-limits.ts';
-import type { ImportDeletion } from '#contract/keys/transfer.ts';
+import type { PlanRules } from '#contract/keys/plan.ts';
 import { equalBytes, utf8Decode } from '../bytes.ts';
 import { inShell, markValue, type ShellText } from './command.ts';
 import { operands } from './etcdctl.ts';
@@ -18,20 +19,16 @@ export interface CommandTarget {
   dataDir: string | null;
 }
 
-/** How to read a file, and how to treat existing keys whose value differs. */
-export interface ImportRule {
-  overwrite: boolean;
-  /** The keys for which `overwrite` is inverted. */
-  except: readonly Uint8Array[];
+/** How to read a file. */
+export interface ImportReading {
   /** Null detects the format from the content. */
   format: string | null;
   encoding?: string | undefined;
   /** The prefix to add to each key. */
   to: Uint8Array;
   skipErrors: boolean;
-  includesLeased?: boolean;
-  /** It must have `isAll`, and needs `overwrite`. */
-  deletion?: ImportDeletion | undefined;
+  /** The prefix that the rule `delete` applies to. */
+  folder?: Uint8Array | undefined;
 }
 
 /** Bytes are a key or part of a key. A string is an argument that needs no key escapes. */
@@ -46,9 +43,10 @@ export function changeCommand(
   target: CommandTarget,
   scope: BulkScope,
   action: BulkAction,
+  rules: PlanRules = {},
 ): ShellText {
   const lease = action.kind === 'lease' ? [action.lease ?? 'none'] : [];
-  const options = [...scopeWords(scope), ...renameWords(scope, action)];
+  const options = [...scopeWords(scope), ...renameWords(scope, action), ...ruleWords(rules)];
   return keysCommand(target, action.kind, options, [...lease, ...keysOf(scope)]);
 }
 
@@ -82,19 +80,27 @@ export function exportCommand(
 export function importCommand(
   target: CommandTarget,
   file: string,
-  { overwrite, except, format, encoding, to, skipErrors, includesLeased, deletion }: ImportRule,
+  { format, encoding, to, skipErrors, folder }: ImportReading,
+  rules: PlanRules,
 ): ShellText {
   const options: KeysWord[] = [
     ...(format === null ? [] : ['--format', format]),
     ...(encoding === undefined ? [] : ['--encoding', encoding]),
     ...(to.length === 0 ? [] : ['--to', to]),
-    ...(includesLeased ? ['--include-leased'] : []),
     ...(skipErrors ? ['--skip-errors'] : []),
-    ...(overwrite ? ['--overwrite'] : []),
-    ...(deletion === undefined ? [] : ['--delete', '--prefix', deletion.prefix]),
-    ...[...except, ...(deletion?.except ?? [])].flatMap((key) => ['--except', key]),
+    ...ruleWords(rules),
+    ...(rules.delete && folder ? ['--delete', '--prefix', folder] : []),
+    ...(rules.except ?? []).flatMap((key) => ['--except', key]),
   ];
   return keysCommand(target, 'import', options, [file]);
+}
+
+export function ruleWords(rules: PlanRules): string[] {
+  return [
+    ...(rules.overwrite ? ['--overwrite'] : []),
+    ...(withholdsLeased(rules) ? [] : ['--include-leased']),
+    ...(rules.skipsUnwritable ? ['--skip-forbidden'] : []),
+  ];
 }
 
 export function keysCommand(
@@ -141,12 +147,10 @@ function keysOf(scope: BulkScope): readonly Uint8Array[] {
 /** Omits `--from` if it equals the selected prefix. */
 function renameWords(scope: BulkScope, action: BulkAction): KeysWord[] {
   if (action.kind !== 'copy' && action.kind !== 'move') return [];
-  const { from, to, replace } = action;
+  const { from, to } = action;
   const isSamePrefix =
     scope.kind === 'prefix' && scope.rangeEnd === undefined && equalBytes(scope.prefix, from);
-  const overwrite = replace ? ['--overwrite'] : [];
-  const leases = action.kind === 'copy' && action.includesLeased ? ['--include-leased'] : [];
-  return [...(isSamePrefix ? [] : ['--from', from]), '--to', to, ...overwrite, ...leases];
+  return [...(isSamePrefix ? [] : ['--from', from]), '--to', to];
 }
 
 /** Returns whether every shell treats these bytes literally inside quotes. */

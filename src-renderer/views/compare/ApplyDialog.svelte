@@ -2,13 +2,12 @@
 import { type Snippet, untrack } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
-import KeyName from '#components/KeyName.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
-import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
+import BulkOutcome from '#components/operations/BulkOutcome.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import { isUnreliable } from '#contract/snapshots/info.ts';
-import { displayBytes, displayShort, displayText } from '#lib/bytes.ts';
+import { displayShort, displayText } from '#lib/bytes.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import ApplyPreview from './ApplyPreview.svelte';
 import { type ApplyChoice, ApplyRun } from './apply-run.svelte.ts';
@@ -32,7 +31,6 @@ interface Props {
 const { client, model, wording, verb, choice, lead, isSettled = true, onclose }: Props = $props();
 const t = useT();
 const w = useMessages(compareMessages);
-const bulkText = useMessages(keysBulkMessages);
 
 const to = $derived(choice.to);
 const from = $derived(to === 'left' ? 'right' : 'left');
@@ -56,16 +54,12 @@ $effect(() => {
   return () => started?.dispose();
 });
 $effect(() => run?.shown());
+const preview = $derived(run?.preview ?? null);
 
 /** One key that the user may not write would stop the operation. Only the keys that the preview names are checked. */
 const refusal = $derived.by(() => {
   if (direction?.refusal) return direction.refusal;
-  if (result === null || !run?.check) return null;
-  const { check: preview, kinds, includesLeased } = run;
-  const isDenied = kinds
-    .flatMap((kind) => preview[kind].sample)
-    .filter(({ isLeased }) => includesLeased || !isLeased)
-    .some(({ name }) => direction?.canWrite?.(result.keyOf(to, name)) === false);
+  const isDenied = preview?.sample.some(({ key }) => direction?.canWrite?.(key) === false);
   return isDenied ? w('someNotAllowed', { name: displayText(target?.name ?? '') }) : null;
 });
 const intro = $derived.by(() => {
@@ -80,14 +74,10 @@ const intro = $derived.by(() => {
 });
 /** The keys that are written if the preview names them all, and otherwise their prefix. */
 const places = $derived.by(() => {
-  if (result === null || !run?.check) return [];
-  const { check: preview } = run;
-  const tallies = run.kinds.map((kind) => preview[kind]);
-  if (tallies.some(({ keys, sample }) => sample.length < keys)) {
-    return [{ key: result.sides[to].prefix, isPrefix: true }];
-  }
-  const names = tallies.flatMap(({ sample }) => sample);
-  return names.map(({ name }) => ({ key: result.keyOf(to, name), isPrefix: false }));
+  if (result === null || preview === null) return [];
+  const { sample, writes, deletes } = preview;
+  if (sample.length < writes + deletes) return [{ key: result.sides[to].prefix, isPrefix: true }];
+  return sample.map(({ key }) => ({ key, isPrefix: false }));
 });
 const isPreview = $derived(run === null || !(run.isWriting || run.isOver));
 const error = $derived(run?.error ?? model.error);
@@ -115,8 +105,8 @@ function close(): void {
     {#if isUnreliable(wording.clusters[from]?.snapshot)}<Notice tone="warn">{w('damaged')}</Notice>{/if}
     {#if wording.product !== undefined}<p class="sm dim">{w('notConsistent', { product: wording.product })}</p>{/if}
     {#if refusal !== null}<Notice tone="warn">{refusal}</Notice>{/if}
-    {#if run?.check && result !== null}
-      <ApplyPreview {run} {result} {to} hasLeases={wording.product === undefined} />
+    {#if run !== null && preview !== null && result !== null}
+      <ApplyPreview {run} {preview} {result} {to} isTransient={wording.product !== undefined} />
     {:else if model.result !== null && error === null}
       <Meter value={scan?.total ? scan.read / scan.total : 0} label={w('comparing')} tone="plain" />
     {/if}
@@ -124,27 +114,16 @@ function close(): void {
     <p role="status">{w('writing')}</p>
     <Meter value={run.share} label={w('writing')} tone="plain" />
   {:else if run?.progress}
-    {@const { changed, conflicts, conflictSample, leaseEnded, ended, uncertain } = run.progress}
-    <p class="med" role="status" data-testid="apply-outcome">
-      {w(run.phase === 'undone' ? 'undone' : `${verb}Done`, { n: changed })}
-    </p>
-    {#if conflicts > 0}
-      <div data-testid="apply-skipped">
-        <p>{w('conflicts', { n: conflicts })}</p>
-        <ul class="mono">
-          {#each conflictSample as { key } (key)}<li><KeyName shown={displayBytes(key)} /></li>{/each}
-          {#if conflicts > conflictSample.length}
-            <li class="faint">{w('andMore', { n: conflicts - conflictSample.length })}</li>
-          {/if}
-        </ul>
-      </div>
-    {/if}
-    {#if verb === 'revert' && run.phase === 'ended' && run.omitted > 0}<p data-testid="apply-omitted">{w('omitted', { n: run.omitted })}</p>{/if}
-    {#if leaseEnded > 0}<p>{w('leaseEnded', { n: leaseEnded })}</p>{/if}
-    {#if uncertain > 0}
-      <p class="t-warn">{bulkText(run.phase === 'undone' ? 'uncertainBack' : 'uncertain', { n: uncertain })}</p>
-    {/if}
-    {#if ended !== 'done'}
+    {@const omitted = (preview?.total ?? 0) - run.writes}
+    <BulkOutcome
+      progress={run.progress}
+      verb={run.phase === 'undone' ? 'undo' : verb === 'apply' ? 'change' : verb}
+      writesPerKey={1}
+      {client}
+      clusterId={run.clusterId}
+    />
+    {#if verb === 'revert' && run.phase === 'ended' && omitted > 0}<p data-testid="apply-omitted">{w('omitted', { n: omitted })}</p>{/if}
+    {#if run.progress.ended !== 'done'}
       <Notice tone="warn">{w('unfinished', { name: displayText(target?.name ?? '') })}</Notice>
     {/if}
   {/if}
@@ -155,8 +134,8 @@ function close(): void {
     {:else if isPreview}
       <Button onclick={close}>{t('common.cancel')}</Button>
       <Button
-        variant={run?.kinds.includes(to) && run.check?.[to].keys ? 'dangerFill' : 'primary'}
-        disabled={!run?.writes || refusal !== null || !isSettled}
+        variant={preview?.deletes ? 'dangerFill' : 'primary'}
+        disabled={!run?.canRun || refusal !== null || !isSettled}
         testid="apply-run"
         onclick={() => run?.run()}>{verb === 'copy' && run === null ? w('copy') : w(`${verb}Run`, { n: run?.writes ?? 0 })}</Button
       >

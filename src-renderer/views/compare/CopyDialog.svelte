@@ -36,7 +36,7 @@ const TYPING_PAUSE_MS = 500;
 const choice: ApplyChoice = $derived({
   to: 'right',
   selection: new Marks({ isAll: true }).selection({ kinds: [...COMPARE_KINDS], text: '' }),
-  effects: { create: true, overwrite: false },
+  effects: { add: true, change: false },
 });
 const options = $derived(
   clusters

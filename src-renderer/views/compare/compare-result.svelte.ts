@@ -208,9 +208,9 @@ export class CompareResult {
   async selectedKeys(): Promise<Uint8Array[] | null> {
     const input = { id: this.id, selection: this.selection, limit: MAX_COMPARE_MARKS };
     const { left, changed } = await this.client.call('compare.preview', input);
-    const named = [...left.sample, ...changed.sample];
+    const named = [...left.names, ...changed.names];
     if (named.length < left.keys + changed.keys) return null;
-    return named.map(({ name }) => this.keyOf('left', name));
+    return named.map((name) => this.keyOf('left', name));
   }
 
   dispose(): void {

@@ -129,10 +129,10 @@ function startApply({ to }: Direction, entry?: CompareEntry): void {
   checked = source?.product === undefined || isPicked ? null : { from, product: source.product };
   // A key may be missing from a damaged snapshot although it existed, so nothing is deleted or preselected.
   const effects = isUnreliable(source?.snapshot)
-    ? { create: isPicked, overwrite: isPicked }
+    ? { add: isPicked, change: isPicked }
     : {
-        create: true,
-        overwrite: true,
+        add: true,
+        change: true,
         ...(source?.unreadable ? {} : { delete: isPicked }),
       };
   choice = { to, selection: one ?? result.selection, effects };

@@ -120,7 +120,6 @@ const en = {
   runCut:
     'These changes may have begun before the compaction at revision {revision}. Only a backup has the keys that were changed until then.',
   openBackup: 'Open a backup…',
-  andMore: 'and {n} more',
   andAtLeast: 'and at least {n} more',
   atRevision: 'Revision {revision}',
   noTime: 'Time unknown',
@@ -178,10 +177,6 @@ const en = {
     'The selection comes from net changes, which can miss short-lived keys and earlier versions of busy keys. To be sure, choose “List every change…” first.',
   othersUnknown:
     'Raftdeck cannot determine whether {subject} changed other keys. To include all keys, clear the prefix and choose All.',
-  leftLeased: {
-    one: '{n} key with a lease was not reverted.',
-    other: '{n} keys with a lease were not reverted.',
-  },
   checkFailed: 'Cannot revert: {error}',
   checked: 'Keys checked: {scanned} of {total}',
   writing: 'Writing…',
@@ -193,54 +188,12 @@ const en = {
   verdict_leased: 'skipped: it has a lease',
   verdict_terminating: 'skipped: it is marked for deletion',
   verdict_unwritable: 'your role may not write it',
-  partial: {
-    one: '{n} key is only partly reverted, because a change that is not reverted lies between its selected ones.',
-    other:
-      '{n} keys are only partly reverted, because changes that are not reverted lie between their selected ones.',
-  },
   roleUnreadable:
     'Your role can read only some keys. Ask an administrator whether the same revisions changed others.',
-  roleUnwritable:
-    'Your role may not write {n} of these keys. Ask an administrator to revert the rest.',
-  roleBoth:
-    'Your role may not write {n} of these keys, and cannot read all keys. Ask an administrator to check and revert the rest.',
   skipUnwritable: 'Revert only the keys that your role may write',
-  changedAgain: {
-    one: '{n} key has changed again, and is listed first. It keeps its present value unless you choose Overwrite.',
-    other:
-      '{n} keys have changed again, and are listed first. Each keeps its present value unless you choose Overwrite.',
-  },
   overwriteDeletes: 'Overwrite deletes it',
   notReverted: 'not reverted',
-  kept: {
-    one: '{n} key has changed again, and was not reverted.',
-    other: '{n} keys have changed again, and were not reverted.',
-  },
-  undoSkipped: {
-    one: '{n} key is skipped, because it has changed again or its lease has expired.',
-    other: '{n} keys are skipped, because they have changed again or their leases have expired.',
-  },
-  unchecked: {
-    one: 'Raftdeck could not check whether {n} key was deleted again on purpose, because the later history is too large or cannot be read.',
-    other:
-      'Raftdeck could not check whether {n} keys were deleted again on purpose, because the later history is too large or cannot be read.',
-  },
-  same: {
-    one: '{n} key already has its previous value.',
-    other: '{n} keys already have their previous values.',
-  },
-  uncertain: {
-    one: '{n} more key may have been written, and is checked first.',
-    other: '{n} more keys may have been written, and are checked first.',
-  },
-  includeLeased: { one: 'Include {n} key with a lease', other: 'Include {n} keys with a lease' },
-  leaseHint: 'These keys would be deleted, lose their lease, or not get their previous lease back.',
   neverExpires: 'never expires',
-  permanent: {
-    one: '{n} key will never expire, because its lease is gone or your role may not use it.',
-    other:
-      '{n} keys will never expire, because their leases are gone or your role may not use them.',
-  },
   safety: 'Keys that change after this preview are skipped. You can undo this afterwards.',
   runRevert: { one: 'Revert {n} key', other: 'Revert {n} keys' },
   runRevertDeleting: {
@@ -358,7 +311,6 @@ const zh: Translation<typeof en> = {
   runCut:
     '这些变更可能在修订版本 {revision} 的压缩之前就已开始。在那之前被更改的键只能从备份恢复。',
   openBackup: '打开备份…',
-  andMore: '另有 {n} 个',
   andAtLeast: '另有至少 {n} 个',
   atRevision: '修订版本 {revision}',
   noTime: '时间未知',
@@ -403,7 +355,6 @@ const zh: Translation<typeof en> = {
     '所选内容来自净变更，可能遗漏短暂存在的键和频繁变更的键的较早版本。如需确认，请先选择“列出全部变更…”。',
   othersUnknown:
     'Raftdeck 无法确定{subject}是否更改了其他键。如需包括所有键，请清除前缀并选择“全部”。',
-  leftLeased: '{n} 个带租约的键未被还原。',
   checkFailed: '无法还原：{error}',
   checked: '已检查 {scanned} 个键，共 {total} 个',
   writing: '正在写入…',
@@ -415,23 +366,11 @@ const zh: Translation<typeof en> = {
   verdict_leased: '跳过：带有租约',
   verdict_terminating: '跳过：已标记为删除',
   verdict_unwritable: '你的角色无权写入',
-  partial: '{n} 个键只能部分还原，因为其所选变更之间还有不会被还原的变更。',
   roleUnreadable: '你的角色只能读取部分键。请向管理员确认相同的修订版本是否还更改了其他键。',
-  roleUnwritable: '你的角色无权写入其中 {n} 个键。请让管理员还原其余的键。',
-  roleBoth: '你的角色无权写入其中 {n} 个键，也无法读取所有键。请让管理员检查并还原其余的键。',
   skipUnwritable: '仅还原你的角色有权写入的键',
-  changedAgain: '{n} 个键之后又有变更，已列在最前。除非选择“覆盖”，否则它们将保留当前值。',
   overwriteDeletes: '覆盖将删除此键',
   notReverted: '未还原',
-  kept: '{n} 个键之后又有变更，未被还原。',
-  undoSkipped: '{n} 个键之后又有变更或租约已过期，将被跳过。',
-  unchecked: '之后的历史过大或无法读取，Raftdeck 未能检查这 {n} 个键是否又被有意删除。',
-  same: '{n} 个键已是之前的值。',
-  uncertain: '另有 {n} 个键可能已被写入，将先行检查。',
-  includeLeased: '包括 {n} 个带租约的键',
-  leaseHint: '这些键将被删除、失去租约，或无法重新绑定原租约。',
   neverExpires: '永不过期',
-  permanent: '{n} 个键将永不过期，因为其租约已不存在，或你的角色无权使用该租约。',
   safety: '预览之后发生变更的键将被跳过。完成后可以撤销。',
   runRevert: '还原 {n} 个键',
   runRevertDeleting: '还原 {n} 个键（删除 {deletes} 个）',

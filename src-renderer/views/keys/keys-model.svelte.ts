@@ -457,6 +457,7 @@ export class KeysModel {
   import(file?: File): void {
     if (this.refusal !== null) return;
     const run = new ImportRun(...this.#source);
+    run.listedPrefix = this.browser.results.pages.listed.prefix;
     this.dialog = { kind: 'import', run };
     if (file !== undefined) void run.uploadFile(file);
   }

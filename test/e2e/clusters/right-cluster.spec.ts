@@ -85,7 +85,7 @@ async function restoreAll(page: Page, name: string): Promise<void> {
   await expect(page.getByTestId('apply-run')).toHaveText('Restore 1 key');
   await expect(page.getByTestId('apply-other-origin')).toHaveCount(0);
   await page.getByTestId('apply-run').click();
-  await expect(page.getByTestId('apply-outcome')).toHaveText('Restored 1 key.');
+  await expect(page.getByTestId('bulk-outcome')).toContainText('1 key restored');
   await page.getByTestId('apply-close').click();
 }
 
@@ -322,7 +322,7 @@ test(
     await page.getByTestId('copy-cluster').selectOption('payments-staging');
     await expect(page.getByTestId('apply-run')).toHaveText('Copy 2 keys');
     await page.getByTestId('apply-run').click();
-    await expect(page.getByTestId('apply-outcome')).toHaveText('Copied 2 keys.');
+    await expect(page.getByTestId('bulk-outcome')).toContainText('2 keys copied');
     expect(await keysOf(staging)).toEqual({ [LOG_LEVEL]: 'dev', [TIMEOUTS]: 'dev' });
     expect(await keysOf(production)).toEqual({});
     staging.close();

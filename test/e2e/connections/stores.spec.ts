@@ -40,7 +40,7 @@ test('browses ZooKeeper, and copies it to etcd', inFull, async ({ page, target }
     await expectAccessible(page, 'apply-dialog');
     await screenshots(page, 'zookeeper-copy');
     await page.getByTestId('apply-run').click();
-    await expect(page.getByTestId('apply-outcome')).toHaveText('Copied 4 keys.');
+    await expect(page.getByTestId('bulk-outcome')).toContainText('4 keys copied');
     expect(Object.fromEntries(await target.client.local('/shop/db'))).toEqual({
       '/shop/db': '{"port":5432}',
     });

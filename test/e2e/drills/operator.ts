@@ -78,9 +78,9 @@ async function revert(
     await id('revert-run').click();
     await id('bulk-outcome').waitFor();
   }
-  const missing = await sumOf(id('revert-skipped').or(id('revert-partial')));
+  const missing = await sumOf(id('plan-changedAgain').or(id('plan-partial')));
   const hadNeighbours = await id('revert-neighbours').isVisible();
-  const seesDeletions = !(await id('revert-unchecked').isVisible());
+  const seesDeletions = !(await id('plan-unchecked').isVisible());
   await page.keyboard.press('Escape');
   return { missing, hadNeighbours, seesDeletions };
 }

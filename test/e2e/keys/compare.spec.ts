@@ -11,7 +11,7 @@ const DEPLOYMENTS = '/registry/deployments/payments-production-eu-west/';
 
 async function applyAndClose(page: Page, outcome: string): Promise<void> {
   await page.getByTestId('apply-run').click();
-  await expect(page.getByTestId('apply-outcome')).toHaveText(outcome);
+  await expect(page.getByTestId('bulk-outcome')).toContainText(outcome);
   await page.getByTestId('apply-close').click();
 }
 
@@ -41,7 +41,7 @@ test('Compare ignores a field, and does not apply the keys that differ only ther
 
   await page.getByTestId('compare-apply-right').click();
   await page.getByTestId('apply-run').click();
-  await expect(page.getByTestId('apply-outcome')).toContainText('1 key');
+  await expect(page.getByTestId('bulk-outcome')).toContainText('1 key');
   await page.getByTestId('apply-close').click();
   await expect(page.getByTestId('compare-none')).toBeVisible();
   await page.getByRole('button', { name: 'Stop ignoring update_time' }).click();
@@ -98,8 +98,8 @@ test(
     await screenshots(page, 'compare-revert');
     await client.put('/config/eu/timeout-ms', 'theirs');
     await page.getByTestId('apply-run').click();
-    await expect(page.getByTestId('apply-outcome')).toHaveText('Reverted 2 keys.');
-    await expect(page.getByTestId('apply-skipped')).toContainText('timeout-ms');
+    await expect(page.getByTestId('bulk-outcome')).toContainText('2 keys reverted');
+    await expect(page.getByTestId('left-keys')).toContainText('timeout-ms');
     await page.getByTestId('apply-close').click();
     await expect(rows).toHaveText([/theirs/, /Added/]);
   },
@@ -147,7 +147,7 @@ test('a selection in Compare survives other tabs and filters, and only it is app
   await expect(bar).toHaveText('2 selected, including 2 hidden by the tab or filter');
 
   await page.getByTestId('compare-apply-right').click();
-  await applyAndClose(page, 'Changed 2 keys.');
+  await applyAndClose(page, '2 keys changed');
   expect(Object.fromEntries(await client.local(to))).toEqual({
     [`${to}checkout/log-level`]: 'live',
     [`${to}checkout/timeout-ms`]: 'staged',
@@ -203,12 +203,12 @@ test.describe('Compare with a second cluster', inFull, () => {
       await page.getByTestId('menu-copy-to').click();
       await expect(page.getByTestId('dialog-cluster')).toHaveText('dev');
       await expect(page.getByTestId('apply-run')).toHaveText('Copy 1 key');
-      await page.getByTestId('apply-overwrite').check();
+      await page.getByTestId('apply-change').check();
       await screenshots(page, 'compare-copy');
       await page.getByTestId('apply-run').click();
-      await expect(page.getByTestId('apply-outcome')).toHaveText('Copied 2 keys.');
+      await expect(page.getByTestId('bulk-outcome')).toContainText('2 keys copied');
       await page.getByTestId('apply-undo').click();
-      await expect(page.getByTestId('apply-outcome')).toContainText('Undone: 2 keys');
+      await expect(page.getByTestId('bulk-outcome')).toContainText('1 key deleted, 1 restored');
       await page.getByTestId('apply-close').click();
       await expect(page.getByTestId('keys-view')).toBeVisible();
 
@@ -220,9 +220,9 @@ test.describe('Compare with a second cluster', inFull, () => {
       ]);
       await screenshots(page, 'compare-compare');
       await page.getByTestId('compare-apply-left').click();
-      await expect(page.getByTestId('apply-sample')).toContainText(/far\s*→\s*near/);
+      await expect(page.getByTestId('plan-sample')).toContainText(/far\s*→\s*near/);
       await page.getByTestId('apply-delete').check();
-      await applyAndClose(page, 'Changed 2 keys.');
+      await applyAndClose(page, '2 keys changed');
       await expect(page.getByTestId('compare-none')).toBeVisible();
       await screenshots(page, 'compare-none');
       expect(Object.fromEntries(await far.local('/app/'))).toEqual({ '/app/b': 'near' });
@@ -252,7 +252,7 @@ test.describe('Compare with a second cluster', inFull, () => {
       await expect(page.getByTestId('compare-say')).toContainText('1 key is gone from dev');
       await screenshots(page, 'compare-snapshot');
       await page.getByTestId('compare-row-restore').click();
-      await applyAndClose(page, 'Restored 1 key.');
+      await applyAndClose(page, '1 key restored');
       const stored = Object.fromEntries(await target.client.local('/app/'));
       expect(stored).toEqual({ '/app/gone': 'gone', '/app/kept': 'changed' });
       await goTo(page, 'history');

@@ -30,20 +30,20 @@ test(
     await page.getByTestId('bulk-from').fill('/app/');
     await page.getByTestId('bulk-to').fill('/copy/');
     await page.getByTestId('bulk-check').click();
-    await expect(page.getByTestId('bulk-leases')).toHaveText('1; not copied');
+    await expect(page.getByTestId('bulk-run')).toHaveText('Copy 1 key');
     await screenshots(page, 'leased-copy');
-    await page.getByTestId('bulk-include-leased').check();
-    await page.getByTestId('bulk-check').click();
+    await page.getByTestId('plan-leased').check();
+    await expect(page.getByTestId('plan-leased')).toBeFocused();
     await expect(page.getByTestId('bulk-run')).toHaveText('Copy 2 keys');
     await page.keyboard.press('Escape');
 
     const file = info.outputPath('keys.jsonl');
     await writeFile(file, '{"key":"/app/session","value":"1","lease":"7"}\n');
     await importFrom(page, file);
-    await expect(page.getByTestId('import-leased')).toHaveText('1 key');
+    await expect(page.getByText('Include 1 key with a lease')).toBeVisible();
     await expect(page.getByTestId('import-run')).toBeDisabled();
     await screenshots(page, 'leased-import');
-    await page.getByTestId('import-include-leased').check();
+    await page.getByTestId('plan-leased').check();
     await page.getByTestId('import-run').click();
     await page.getByTestId('import-close').click();
 

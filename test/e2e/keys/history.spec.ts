@@ -93,7 +93,7 @@ test(
     await id('history-restore-folder').click();
     await id('compare-apply-right').click();
     await id('apply-run').click();
-    await expect(id('apply-outcome')).toContainText('1 key');
+    await expect(id('bulk-outcome')).toContainText('1 key');
     expect(await client.local('/shops/')).toEqual(stored.set('/shops/settings/currency', 'EUR'));
   },
 );
@@ -132,7 +132,7 @@ test('History restores deleted keys, and states a compaction and an unknown peri
   const { header } = await client.put('/t/b', 'created again');
   await rows.first().click();
   await id('history-revert').click();
-  await expect(id('revert-skipped')).toContainText('1 key has changed again');
+  await expect(id('plan-changedAgain')).toContainText('1 key with a later change');
   await expect(id('revert-run')).toBeDisabled();
   await page.keyboard.press('Escape');
 

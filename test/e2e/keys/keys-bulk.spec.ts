@@ -28,7 +28,7 @@ test.describe('bulk operations', () => {
     await page.getByTestId('bulk-to').fill('/new/');
     await page.getByTestId('bulk-to').press('Enter');
     await expect(page.getByTestId('bulk-does')).toContainText(`${KEYS - 1} keys will be moved`);
-    await expect(page.getByTestId('bulk-left')).toContainText('1 key');
+    await expect(page.getByTestId('plan-occupied')).toContainText('1 key');
     await screenshots(page, 'bulk-check');
     expect(count('/old/')).toBe(KEYS);
     await page.getByTestId('bulk-run').click();

@@ -135,7 +135,7 @@ test(
     expect(await note.evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0);
     await page.keyboard.press('Escape');
     await changeAllListed(page, 'delete');
-    await expect(page.getByTestId('bulk-sample').getByRole('row').nth(8)).toBeInViewport();
+    await expect(page.getByTestId('plan-sample').getByRole('row').nth(8)).toBeInViewport();
     await expect(page.getByTestId('bulk-dialog').getByRole('radio')).toHaveCount(0);
     await expectAccessible(page, 'bulk-dialog');
     await screenshots(page, 'bulk-delete');

@@ -70,7 +70,7 @@ heldTest(
 
     await client.put('/new/7', 'changed since');
     await page.getByTestId('operation-undo').click();
-    await expect(page.getByTestId('revert-skipped')).toContainText('1 key');
+    await expect(page.getByTestId('plan-notUndone')).toContainText('1 key');
     await page.getByTestId('revert-run').click();
     await page.getByTestId('revert-close').click();
     await expect(operation).toContainText('Undo: Move /old/ → /new/');

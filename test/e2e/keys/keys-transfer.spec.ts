@@ -57,6 +57,17 @@ test.describe('key export and import', () => {
     await expect(page.getByTestId('import-run')).toHaveText('Import 1 key');
     await page.getByRole('checkbox', { name: 'Delete /g/older' }).check();
     await expect(page.getByTestId('import-run')).toHaveText('Import 1 key, delete 1');
+    await page.getByTestId('import-overwrite').check();
+    const folder = page.getByTestId('import-folder');
+    await expect(folder).toHaveValue('/g/');
+    await folder.fill('/g2');
+    await folder.press('Enter');
+    await expect(page.getByTestId('import-mismatch')).toContainText('no key below /g2/');
+    await expect(page.getByTestId('import-run')).toBeDisabled();
+    await screenshots(page, 'import-mismatch');
+    await folder.fill('/g/');
+    await folder.press('Enter');
+    await expect(page.getByTestId('import-run')).toHaveText('Import 1 key, delete 1');
     await expectAccessible(page, 'import-dialog');
     await screenshots(page, 'import-extra');
     await page.getByTestId('import-run').click();

@@ -141,7 +141,7 @@ test(
     await screenshots(page, 'history-expired');
     await page.getByTestId('expired-restore').click();
     await page.getByTestId('history-revert').click();
-    await page.getByTestId('revert-leased').check();
+    await page.getByTestId('plan-leased').check();
     await page.getByTestId('revert-run').click();
     await expect(page.getByTestId('bulk-outcome')).toContainText('1,200 keys restored');
     expect(await stored()).toEqual(before);

@@ -232,8 +232,9 @@ export class BulkTrial {
     const revision = header?.revision ?? 0;
     const a = Buffer.from(`${this.#prefix}a/`);
     const scope = { kind: 'prefix' as const, prefix: a };
-    const bulk = (action: BulkAction): Plan['begin'] => {
-      return (operations, sink) => operations.run({ scope, action, revision }, sink);
+    const bulk = (action: BulkAction, overwrite = false): Plan['begin'] => {
+      return (operations, sink) =>
+        operations.run({ scope, action, rules: { overwrite }, revision }, sink);
     };
     if (kind === 'import') {
       const keys = all.filter(() => random.below(2) === 0).map((i) => name('b', i));
@@ -242,7 +243,7 @@ export class BulkTrial {
       const begin: Plan['begin'] = async (operations, sink) => {
         const id = operations.imports.open({ format: 'jsonl' });
         await operations.imports.add(id, Buffer.from(file));
-        return operations.runImport({ id, overwrite: true, except: [], revision }, sink);
+        return operations.runImport({ id, rules: { overwrite: true }, revision }, sink);
       };
       return { before, steps, begin };
     }
@@ -264,7 +265,7 @@ export class BulkTrial {
     const steps = all.filter(isFree).map(step);
     const blocked = all.filter((i) => !isFree(i)).map(step);
     const to = Buffer.from(`${this.#prefix}b/`);
-    return { before, steps, blocked, begin: bulk({ kind, from: a, to, replace }) };
+    return { before, steps, blocked, begin: bulk({ kind, from: a, to }, replace) };
   }
 
   async #checkKeys({ before, steps, blocked = [] }: Plan, when: 'done' | 'undone'): Promise<void> {

@@ -47,7 +47,7 @@ describe.runIf(has('etcd', 'etcdctl', 'openssl'))('two clusters', () => {
 
     const copied = await across('copy', '--prefix', '/app/', '--overwrite', '--skip-leased');
     expect(copied).toMatchObject({ code: 0, stdout: '2 keys copied\n' });
-    expect(copied.stderr).toContain('Skipped 1 key with a lease');
+    expect(copied.stderr).toContain('This skips 1 key with a lease');
     expect(await across('diff', '/app/', '--skip-leased')).toMatchObject({ stdout: '+ /app/c\n' });
     expect(await across('diff', '/app/a')).toMatchObject({ code: 0, stdout: '' });
 

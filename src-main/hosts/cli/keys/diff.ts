@@ -3,7 +3,8 @@
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { shownName } from '#common/escapes.ts';
-import type { CompareRows, SideName, StorePosition } from '#contract/compare/compare.ts';
+import type { PrefixJoin } from '#common/keys/prefix-join.ts';
+import type { SideName, StorePosition } from '#contract/compare/compare.ts';
 import type { CompareKind } from '#contract/compare/kinds.ts';
 import { withoutIgnored } from '#services/compare/ignored-fields.ts';
 import {
@@ -28,6 +29,7 @@ import {
 import { countKeys } from './bulk/operation.ts';
 import { StatusLine } from './bulk/status-line.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
+import type { DriftRow, FindDrift } from './file-drift.ts';
 import type { FileFlags } from './file-report.ts';
 import { checkJoin } from './join-check.ts';
 import { jsonLine } from './read.ts';
@@ -51,9 +53,14 @@ export interface DiffFlags extends SecondClusterFlags, EscapeOptions, FileFlags 
   toRev?: number;
   skipLeased?: true;
   ignoreField?: string[];
+  diff?: true;
 }
 
-type Row = CompareRows['rows'][number];
+/** A key of a cluster, or an entry of a file. */
+type Row = DriftRow & {
+  modRevision: number;
+  isSecret?: boolean;
+};
 
 /** The keys of a cluster or a snapshot. Revision 0 is the current one. */
 interface Source {
@@ -75,6 +82,8 @@ interface Comparison extends Record<SideName, Side> {
   names: Record<SideName, string> | null;
   /** What the summary calls a key with a lease. */
   bond: string;
+  /** For a file: returns those of the differences that `keys import --delete` would change. */
+  findDrift?: FindDrift;
 }
 
 export async function diffKeys(
@@ -127,6 +136,7 @@ async function diffFile(
     throw new UsageError('a file is compared with only one cluster', hint);
   }
   const { withFileRows } = await import('./file-rows.ts');
+  const { driftFinder } = await import('./file-drift.ts');
   return withFileRows({ ...flags, file, prefix }, output, (scanFile) =>
     withOnlyCluster(flags, output, async (target) => {
       const source = secondSource(target, to, flags);
@@ -139,6 +149,7 @@ async function diffFile(
           right: sourceName(source, flags.toSnapshot),
         },
         bond: bondOf(target.product),
+        findDrift: driftFinder(target, { isRenamed: !equalBytes(prefix, to) }),
       };
       return printDifferences(comparison, flags, output);
     }),
@@ -175,15 +186,6 @@ function openSide({ target, prefix, revision: wanted }: Source, now: StorePositi
   return side;
 }
 
-/**
- * A key with a lease is no drift from a file that lacks or marks it, because `keys import --delete` neither deletes nor
- * writes it.
- */
-function isSkipped({ left, right }: Difference<Row>, { skipLeased, file }: DiffFlags): boolean {
-  if (skipLeased) return Boolean(left?.isLeased || right?.isLeased);
-  return file !== undefined && (left ?? right)?.isLeased === true;
-}
-
 async function printDifferences(
   sides: Comparison,
   flags: DiffFlags,
@@ -199,18 +201,20 @@ async function printDifferences(
   const status = new StatusLine(output);
   const join = { from: sides.left.prefix, to: sides.right.prefix };
   let hasWarned = false;
+  const isDescribed = flags.diff ?? (process.stdout.isTTY && !flags.json);
+  const describe = isDescribed ? await describer(flags.file !== undefined, join) : undefined;
   for await (const { differences, read, total, same, excluded, ...batch } of batches) {
     Object.assign(counts, { same, excluded });
     ignored = batch.ignored;
     let text = '';
-    for (const difference of differences) {
-      if (isSkipped(difference, flags)) {
-        counts.skipped += 1;
-        continue;
-      }
-      if (difference.left?.isLeased || difference.right?.isLeased) counts.leased += 1;
+    const included = differences.filter((one) => !(flags.skipLeased && isLeased(one)));
+    const listed = (await sides.findDrift?.(included)) ?? included;
+    counts.skipped += differences.length - listed.length;
+    for (const difference of listed) {
+      if (isLeased(difference)) counts.leased += 1;
       counts[kindOf(difference)] += 1;
-      text += flags.json === true ? jsonOf(difference) : lineOf(difference, flags);
+      const summary = describe?.(difference);
+      text += flags.json ? jsonOf(difference, summary) : lineOf(difference, summary, flags);
     }
     if (text !== '') status.clear();
     const counterparts = differences.flatMap(({ left, right }) =>
@@ -235,24 +239,56 @@ async function printDifferences(
   return counts.left + counts.right + counts.changed === 0 ? EXIT_OK : EXIT_DIFFERENT;
 }
 
-function lineOf(difference: Difference<Row>, escaping: EscapeOptions): string {
+function isLeased({ left, right }: Difference<Row>): boolean {
+  return Boolean(left?.isLeased || right?.isLeased);
+}
+
+/** A file's changes are described as its import would make them, and others from the first side to the second. */
+async function describer(
+  isFile: boolean,
+  join: PrefixJoin,
+): Promise<(difference: Difference<Row>) => string> {
+  const { summarizeEntry } = await import('#services/keys/bulk/entry-summary.ts');
+  const { summaryText } = await import('./changes/lines.ts');
+  return ({ left, right }) => {
+    const [before, after] = isFile ? [right, left] : [left, right];
+    // A dry import does not show the values that it deletes.
+    if (after === null) return '';
+    // The masks depend on the name that the key has in the cluster.
+    const key = right?.key ?? destinationOf(after.key, join);
+    return summaryText(summarizeEntry({ ...after, key }, before?.value ?? null));
+  };
+}
+
+function lineOf(
+  difference: Difference<Row>,
+  summary: string | undefined,
+  escaping: EscapeOptions,
+): string {
   const { key } = (difference.left ?? difference.right) as Row;
-  return `${SIGNS[kindOf(difference)]} ${formatBytes(key, escaping)}\n`;
+  const name = formatBytes(key, escaping);
+  return `${SIGNS[kindOf(difference)]} ${name}${summary ? `: ${summary}` : ''}\n`;
 }
 
 /** Values are left out, because they may hold secrets. */
-function jsonOf(difference: Difference<Row>): string {
+function jsonOf(difference: Difference<Row>, summary: string | undefined): string {
   const sideOf = (row: Row | null) =>
     row && {
       ...asText('key', row.key),
       ...(row.modRevision === 0 ? {} : { modRevision: row.modRevision }),
       size: row.value.length,
-      leased: row.isLeased,
+      leased: row.isLeased === true,
     };
   const { left, right } = difference;
   const key = asText('key', ((left ?? right) as Row).key);
   const change = CHANGES[kindOf(difference)];
-  return jsonLine({ change, ...key, from: sideOf(left), to: sideOf(right) });
+  return jsonLine({
+    change,
+    ...key,
+    from: sideOf(left),
+    to: sideOf(right),
+    summary: summary || undefined,
+  });
 }
 
 /** Names the sides as Compare does. Returns null for the same keys at two times, which were added and deleted. */

@@ -140,10 +140,9 @@ it.skipIf(!hasEtcd)(
       clusterId: cluster.id,
       filter,
       revision: 4,
-      includesLeased: false,
     });
     await expect.poll(() => revert.ends, { timeout: 120_000 }).toHaveLength(1);
-    expect(revert.items.at(-1)).toMatchObject({ isDone: true, restores: 2 });
+    expect(revert.items.at(-1)).toMatchObject({ isDone: true, writes: 2 });
     expect(await countEvents()).toBe(0);
 
     vi.stubEnv('TMPDIR', join(dir, 'missing'));

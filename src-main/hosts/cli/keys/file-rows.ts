@@ -4,26 +4,31 @@ import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { startsWith } from '#base/bytes.ts';
-import type { CompareRows } from '#contract/compare/compare.ts';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import type { Scan } from '#services/compare/merge.ts';
+import { findMismatch } from '#services/keys/bulk/file-match.ts';
+import type { FileEntry } from '#services/keys/files/entry.ts';
 import { readInThread } from '#services/keys/files/file-reader.ts';
 import { readSorted } from '#services/keys/files/staged-entries.ts';
 import type { Output } from '../output/output.ts';
 import { inTemporaryFolder } from '../target/own-connection.ts';
-import { countKeys } from './bulk/operation.ts';
+import { noticesOf } from './bulk/plan-report.ts';
+import type { EscapeOptions } from './escaping.ts';
 import { type FileFlags, invalidFile, reportReading, unreadable } from './file-report.ts';
+import { mismatchError } from './matched-prefix.ts';
 
-type FileScan = Scan<CompareRows['rows'][number]>;
+type FileScan = Scan<FileEntry>;
 
 /**
  * Parses a file, or standard input for "-", while `work` connects. Its `scanFile` returns the keys with the prefix, and
- * throws if the file has errors.
+ * throws if `keys import --delete` would refuse the file.
  */
 export function withFileRows<T>(
-  { file, prefix, format, encoding }: FileFlags & { file: string; prefix: Uint8Array },
+  flags: FileFlags & EscapeOptions & { file: string; prefix: Uint8Array },
   output: Output,
   work: (scanFile: () => Promise<FileScan>) => Promise<T>,
 ): Promise<T> {
+  const { file, prefix, format, encoding } = flags;
   return inTemporaryFolder(async (folder) => {
     const [from, to] = [join(folder, 'file'), join(folder, 'keys')];
     // The parser reads its input several times, which a pipe does not allow.
@@ -45,14 +50,7 @@ export function withFileRows<T>(
     async function* pages(count: number): FileScan['pages'] {
       let remaining = count;
       for await (const entries of readSorted(to)) {
-        const rows = entries
-          .filter(({ key }) => startsWith(key, prefix))
-          .map(({ key, value, modRevision, isLeased = false }) => ({
-            key,
-            value,
-            modRevision,
-            isLeased,
-          }));
+        const rows = entries.filter(({ key }) => startsWith(key, prefix));
         outside += entries.length - rows.length;
         yield { rows, remaining };
         remaining -= entries.length;
@@ -62,13 +60,15 @@ export function withFileRows<T>(
       const read = await reading;
       reportReading(read, 'compared', output);
       if (read.faultCount > 0) throw invalidFile(read, 'nothing was compared; correct the file');
+      const mismatch = await findMismatch({ ...read, path: to }, prefix);
+      if (mismatch) throw mismatchError(mismatch, prefix, flags);
       return { prefix, pages: pages(read.count) };
     }
     const result = await work(scanFile).finally(() => {
       unneeded.abort();
       return settled;
     });
-    if (outside > 0) output.err(`Skipped ${countKeys(outside)} of the file outside the prefix.\n`);
+    output.err(noticesOf('import', { ...NO_COUNTS, outside }));
     return result;
   });
 }

@@ -1,7 +1,7 @@
 /** Keeps a prefix in a YAML file, as a repository would: detects drift, makes the cluster match, and undoes that. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { hasEtcd } from '#remote/testing/etcd.ts';
@@ -11,6 +11,7 @@ import { appEnv, removeDir, startMember, type TestMember, tempDir } from '#test/
 import { inFull } from '#test/support/full.ts';
 import { runInProcess } from '../testing/in-process.ts';
 
+const GUIDE = join(import.meta.dirname, '../../../../docs/import-and-export.md');
 const ROLES = {
   team: ['readwrite /team/'],
   partial: ['read /part/', 'readwrite /part/own/'],
@@ -104,7 +105,42 @@ describe.runIf(hasEtcd)('a prefix that is kept in a file', () => {
     expect(etcdctl('--endpoints', other.address, 'get', `${prefix}added`)).toContain('elsewhere');
   });
 
-  it('prints no entry of a Secret in a dry import, and no value that it would overwrite', async () => {
+  it('changes and lists only the prefix of a larger file, as the guide runs it in CI', async () => {
+    for (const key of ['/staging/db', '/prod/db']) ctl('put', key, 'changed');
+    const file = fileWith('all.yaml', '/staging/db: one\n/prod/db: one\n/prod/gone: one\n');
+    const outside = expect.stringContaining('skips 2 keys of the file outside the prefix');
+    const guide = readFileSync(GUIDE, 'utf8');
+    const step = (verb: string) => {
+      const [, line = ''] = new RegExp(`raftdeck keys (${verb} .*app\\.yaml.*)`).exec(guide) ?? [];
+      return keys(line.replace('/app/', '/staging/').replace('app.yaml', file));
+    };
+    const stdout = '~ /staging/db: changed -> one\n';
+    expect(await step('diff')).toMatchObject({ code: 1, stdout, stderr: outside });
+    const written = { code: 0, stdout: '1 key written\n', stderr: outside };
+    expect(await step('import')).toMatchObject(written);
+    expect(await step('diff')).toMatchObject({ code: 0, stdout: '' });
+    expect(ctl('get', '/prod/', '--prefix').trim()).toBe('/prod/db\nchanged');
+    const mistyped = await keys(`diff /stagin/ --file ${file}`);
+    expect(mistyped).toMatchObject({ code: 2, stderr: expect.stringContaining('no key below') });
+  });
+
+  it("restores a restricted user's key on a shared lease, and refuses to move it", async () => {
+    const lease = ctl('lease', 'grant', '600').split(' ')[1] ?? '';
+    for (const key of ['/theirs/x', '/team/shared']) ctl('put', key, 'old', '--lease', lease);
+    const { revision } = JSON.parse(ctl('get', '/team/shared', '-w', 'json')).header;
+    const before = stateOf('/team/shared');
+    await keys('put /team/shared new', 'team:word');
+    expect((await keys(`restore /team/shared --rev ${revision}`, 'team:word')).code).toBe(0);
+    expect(stateOf('/team/shared')).toEqual(before);
+    const moved = await keys('move /team/shared --to /team/moved', 'team:word');
+    const stderr = expect.stringContaining('may not attach a key to the lease of /team/shared');
+    expect(moved).toMatchObject({ code: 1, stdout: '', stderr });
+    const copy = 'copy /team/shared --to /team/copied';
+    expect([(await keys(copy)).code, (await keys(`${copy} --skip-leased`)).code]).toEqual([1, 0]);
+    ctl('lease', 'revoke', lease);
+  });
+
+  it('prints no entry of a Secret in a dry import or a diff, and no value that it would overwrite', async () => {
     ctl('put', '/mail/smtp', 'Harbor@2025');
     const data = `{smtp: ${btoa('Harbor@2026')}, imap: ${btoa('Meadow@2026')}}`;
     const file = fileWith('secret.yaml', `apiVersion: v1\nkind: Secret\ndata: ${data}\n`);
@@ -112,6 +148,8 @@ describe.runIf(hasEtcd)('a prefix that is kept in a file', () => {
     const { stdout } = await keys(dryRun);
     expect(stdout).toContain('exists  /mail/smtp: (masked)');
     expect(stdout).toContain('new  /mail/imap: (masked)');
+    const diff = await keys(`diff --file ${file} --to /mail/ --diff`);
+    expect(diff.stdout).toBe('- imap: (masked)\n~ smtp: (masked)\n');
     expect((await keys(`${dryRun} --json`)).stdout).not.toMatch(/Harbor|Meadow/);
   });
 

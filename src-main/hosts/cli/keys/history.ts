@@ -5,10 +5,12 @@ import { CodedError } from '#base/errors.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { readDeletedLeases, toLeaseFields } from '#common/leases/deleted-leases.ts';
 import { writtenLease } from '#common/leases/written-lease.ts';
+import { decide } from '#common/plans/verdict.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
 import type { CallOutput } from '#contract/calls.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { MAX_HISTORY_PAGE } from '#contract/keys/keys.ts';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import type { DeletedKeyLease } from '#contract/leases/ended.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
@@ -18,11 +20,11 @@ import { showValue } from '../output/escaped-output.ts';
 import { EXIT_OK, type Output } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
+import { noticesOf, type PlanFlags, rulesOf } from './bulk/plan-report.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { lookUpLeases } from './deleted-leases.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
 import { warnIfExpensive } from './expensive-replay.ts';
-import { warnOfTerminating } from './kubernetes-warning.ts';
 import { OLDER_MISSING } from './list-deleted.ts';
 import { jsonLine, noSuchKey } from './read.ts';
 
@@ -165,11 +167,8 @@ function eventRow(flags: EscapeOptions): (event: Event) => string[] {
   };
 }
 
-export interface RestoreFlags extends ClusterFlags, EscapeOptions {
-  json?: true;
-  dryRun?: true;
+export interface RestoreFlags extends ClusterFlags, PlanFlags {
   rev?: number;
-  includeLeased?: true;
 }
 
 /** Restores the value that a key had at a revision, by default the one before its deletion. */
@@ -189,9 +188,10 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
     const { lease, needsConsent } = writtenLease({
       hadLease: was.lease !== null,
       liveLease: isLive ? was.lease : null,
+      formerLease: was.lease,
       currentLease: now?.lease ?? null,
     });
-    if (needsConsent && !isSame && !flags.includeLeased) {
+    if (decide({ write: isSame ? null : 'add', needsConsent }, rulesOf(flags)) === 'leased') {
       const outcome =
         lease === null ? 'the key will never expire' : 'the key keeps its current lease';
       throw new CodedError<ContractErrorCode>(
@@ -201,8 +201,8 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
       );
     }
     const mark = isSame ? null : deletionMarkOf(was.value);
-    if (mark === 'marked') warnOfTerminating({ terminating: 1 }, output);
-    if (mark === 'unknown') warnOfTerminating({ maybeTerminating: 1 }, output);
+    const marks = { terminating: +(mark === 'marked'), maybeTerminating: +(mark === 'unknown') };
+    output.err(noticesOf('import', { ...NO_COUNTS, ...marks }));
     const found =
       now === null
         ? { expectModRevision: 0 }

@@ -251,7 +251,7 @@ describe.runIf(hasEtcd)('raftdeck keys on many keys', () => {
     // Two keys already exist at the destination, so they are not moved.
     const moved = await keys('move', '--prefix', '/m/', '--to', '/n/', '--json');
     expect(moved.code).toBe(1);
-    expect(moved.stderr).toContain('Skipped 2 keys whose destination exists');
+    expect(moved.stderr).toContain('This skips 2 keys whose destinations exist');
     expect(await below('/m/')).toEqual({ '/m/a': '1', '/m/c': '3' });
     const { id } = JSON.parse(moved.stdout) as { id: string };
     expect((await keys('undo', id)).stdout).toBe('1 key moved back\n');

@@ -29,8 +29,8 @@ function affectedBy(name: CallName | StreamName, input: unknown): AffectedKeys[]
       ];
     }
     case 'keys.importCheck': {
-      const { prefix = new Uint8Array(), deletion } = input as StreamParsed<'keys.importCheck'>;
-      return [{ prefix }, ...(deletion?.prefix ? [{ prefix: deletion.prefix }] : [])];
+      const { prefix = new Uint8Array(), folder } = input as StreamParsed<'keys.importCheck'>;
+      return [{ prefix: folder ?? prefix }];
     }
     case 'keys.bulkUndo':
     case 'keys.resume':
@@ -71,18 +71,4 @@ export function warnOfStore(
   output.err(
     `Warning: changes below ${displayText(prefix)} bypass the Kubernetes API server. To recover objects through kubectl, use raftdeck keys manifests.\n`,
   );
-}
-
-/** Warns if a command writes versions of Kubernetes objects that are, or may be, marked for deletion. */
-export function warnOfTerminating(
-  { terminating = 0, maybeTerminating = 0 }: { terminating?: number; maybeTerminating?: number },
-  output: Output,
-): void {
-  const warn = (count: number, problem: string): void => {
-    const subject = count === 1 ? '1 Kubernetes object is' : `${count} Kubernetes objects are`;
-    if (count > 0)
-      output.err(`Warning: ${subject} ${problem}. Use raftdeck keys manifests instead.\n`);
-  };
-  warn(terminating, 'marked for deletion, and will be deleted again with any contents');
-  warn(maybeTerminating, 'encrypted, and may be marked for deletion');
 }

@@ -7,8 +7,8 @@ import type { DiffFlags } from './diff.ts';
 
 const DIFF_HELP = `
 Prints one line for each key that differs: - only on the first side, + only on the second,
-~ with different values. A file is the first side. Its comparison skips the keys with a lease
-that the file lacks or marks.
+~ with different values. A file is the first side, and the lines are then the changes that
+raftdeck keys import --delete would make.
 
 Examples:
   raftdeck keys diff /app/ --cluster staging --to-cluster production
@@ -32,6 +32,7 @@ export function defineDiff(command: Command, output: Output, report: (code: numb
     .addOption(snapshot.argParser(nonEmpty).conflicts(['toCluster', 'toEndpoints']))
     .option('--to <prefix>', 'the prefix of the second side (default: the same)')
     .option('--to-rev <revision>', 'read the second side at this revision', revision)
+    .option('--diff', 'describe each change, with secrets masked (default: in a terminal)')
     .option('--skip-leased', 'leave out keys that have a lease')
     .option(
       '--ignore-field <name>',

@@ -286,7 +286,7 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     .addOption(
       new Option(
         '--delete',
-        'also delete the keys below the prefix that the file lacks, except those with a lease; implies --overwrite',
+        'change only the prefix, and delete its keys that the file lacks, except those with a lease; implies --overwrite',
       )
         .implies({ overwrite: true })
         .conflicts('skipErrors'),

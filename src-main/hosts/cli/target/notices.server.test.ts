@@ -28,7 +28,7 @@ describe.runIf(hasEtcd)('raftdeck keys', () => {
 
   it('counts the keys with a lease that a copy leaves out, also if nothing else is left to copy', async () => {
     const copy = (...args: string[]) => keys('copy', '--prefix', '/app/', '--to', ...args);
-    const note = 'Skipped 1 key with a lease. Add --include-leased';
+    const note = 'This skips 1 key with a lease. Add --include-leased';
     expect((await copy('/b/', '--dry-run')).stdout).toContain(note);
     const skipped = await copy('/b/');
     expect(skipped).toMatchObject({ code: 0, stdout: '1 key copied\n' });

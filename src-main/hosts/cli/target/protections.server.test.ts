@@ -118,7 +118,7 @@ describe.runIf(hasEtcd)('a cluster with two addresses', () => {
       await call('clusters.guard', { clusterId });
       const undo = `undo b1 --endpoints ${other}`;
       expect((await keys(`${undo} --dry-run`)).stdout).toContain(
-        `1 key would be restored, 1 key would be deleted\n  restore ${to}a\n  delete  ${to}b\n1 key would be skipped`,
+        `1 key would be restored, 1 key would be deleted\n  restore ${to}a\n  delete  ${to}b\nThis skips 1 key`,
       );
       expect((await keys(undo)).stderr).toContain('add --confirm with the name prod');
       expect((await keys(`${undo} --confirm prod`)).stdout).toBe('1 key restored, 1 key deleted\n');

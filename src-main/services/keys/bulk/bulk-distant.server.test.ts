@@ -95,7 +95,7 @@ const OPERATIONS = {
     const id = bulk.imports.open({ format: 'jsonl' });
     const lines = Object.entries(VALUES).map(([key, value]) => JSON.stringify({ key, value }));
     await bulk.imports.add(id, Buffer.from(lines.join('\n')));
-    const file = { id, overwrite: true, except: [] };
+    const file = { id, rules: { overwrite: true } };
     const { revision } = await lastItem<ImportCheck>((sink) => bulk.checkImport(file, sink));
     const run = () => follow((sink) => bulk.runImport({ ...file, revision }, sink));
     return { run, before: {}, after: VALUES };
@@ -157,9 +157,7 @@ describe('a bulk operation on a distant cluster', () => {
       expect(await contents()).toEqual(after);
       await killDuring(undo);
       const check = await bulk.checkUndo('b1', new AbortController().signal);
-      expect([check.restores + check.deletes, check.uncertain, check.skipped]).toEqual([
-        128, 512, 0,
-      ]);
+      expect([check.writes + check.deletes, check.uncertain, check.skipped]).toEqual([128, 512, 0]);
       expect(await undo()).toMatchObject({ ...complete, left: 0 });
       expect(await contents()).toEqual(before);
     });

@@ -25,12 +25,11 @@ const ALL = { key: Buffer.from([0]), rangeEnd: Buffer.from([0]) };
 const SCOPE = { kind: 'prefix' as const, prefix: Buffer.from('d/') };
 const KEYS = 300;
 const DELETE: BulkAction = { kind: 'delete' };
-const MOVE: BulkAction = {
+const MOVE = {
   kind: 'move',
   from: Buffer.from('d/'),
   to: Buffer.from('e/'),
-  replace: false,
-};
+} as const;
 
 /** Drops the nth write or its response, and the calls that follow it. */
 class ShakyConnection extends EtcdConnection {

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { BulkAction, BulkCheck, BulkProgress, BulkScope } from '#contract/keys/bulk.ts';
+import type { BulkAction, BulkProgress, BulkScope } from '#contract/keys/bulk.ts';
+import type { PlanPreview, PlanRules } from '#contract/keys/plan.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { ANY_ENGINE } from '#remote/testing/etcd.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
@@ -27,11 +28,17 @@ const named = (...keys: string[]): BulkScope => ({
   kind: 'keys',
   keys: keys.map((key) => Buffer.from(key)),
 });
-const rename = (kind: 'copy' | 'move', from: string, to: string, replace = false): BulkAction => ({
+type Change = BulkAction & { rules?: PlanRules };
+const rename = (
+  kind: 'copy' | 'move',
+  from: string,
+  to: string,
+  rules: PlanRules = {},
+): Change => ({
   kind,
   from: Buffer.from(from),
   to: Buffer.from(to),
-  replace,
+  rules,
 });
 
 /** Returns all items of a stream after it closes, or throws its error. */
@@ -51,17 +58,18 @@ function gather<T>(
     Promise.resolve(open(sink)).catch(reject);
   });
 }
-async function check(scope: BulkScope, action: BulkAction): Promise<BulkCheck> {
-  const items = await gather<BulkCheck>((sink) => bulk.check({ scope, action }, sink));
-  return items.at(-1) as BulkCheck;
+async function check(scope: BulkScope, { rules, ...action }: Change): Promise<PlanPreview> {
+  const items = await gather<PlanPreview>((sink) => bulk.check({ scope, action, rules }, sink));
+  return items.at(-1) as PlanPreview;
 }
 async function run(
   scope: BulkScope,
-  action: BulkAction,
+  { rules, ...action }: Change,
   revision: number,
   onItem?: (item: BulkProgress) => void,
 ): Promise<BulkProgress> {
-  const open = (sink: StreamSink<BulkProgress>) => bulk.run({ scope, action, revision }, sink);
+  const open = (sink: StreamSink<BulkProgress>) =>
+    bulk.run({ scope, action, rules, revision }, sink);
   return (await gather(open, onItem)).at(-1) as BulkProgress;
 }
 async function undo(id: string): Promise<BulkProgress> {
@@ -87,7 +95,7 @@ describe('bulk operations', () => {
     await put('e', 'stays');
     const before = await contents();
     const checked = await check(below('d/'), { kind: 'delete' });
-    expect(checked).toMatchObject({ total: 300, scanned: 300, changes: 300, isDone: true });
+    expect(checked).toMatchObject({ total: 300, scanned: 300, deletes: 300, isDone: true });
     expect(checked.sample).toHaveLength(8);
     // One key is changed and one is created after the check. Both are skipped.
     await put('d/7', 'changed');
@@ -112,7 +120,7 @@ describe('bulk operations', () => {
       keys: ['a/1', 'd'].map((key) => Buffer.from(key)),
     };
     const checked = await check(scope, { kind: 'delete' });
-    expect(checked).toMatchObject({ total: 4, scanned: 4, changes: 4, isDone: true });
+    expect(checked).toMatchObject({ total: 4, scanned: 4, deletes: 4, isDone: true });
     const done = await run(scope, { kind: 'delete' }, checked.revision);
     expect(done).toMatchObject({ changed: 4, conflicts: 0 });
     expect(await contents()).toEqual({ e: 'e' });
@@ -132,13 +140,13 @@ describe('bulk operations', () => {
       keys: [],
     };
     const checked = await check(scope, { kind: 'delete' });
-    expect(checked).toMatchObject({ total: 2, changes: 2 });
+    expect(checked).toMatchObject({ total: 2, deletes: 2 });
     await run(scope, { kind: 'delete' }, checked.revision);
     expect(await contents()).toEqual({ 'a/keep': 'a/keep', b: 'b' });
     await put('a/x', 'new');
     // The destination key is not itself being moved.
-    const move = rename('move', 'a/x', 'a/keep', true);
-    expect(await check(scope, move)).toMatchObject({ changes: 1, replaces: 1, occupied: 0 });
+    const move = rename('move', 'a/x', 'a/keep', { overwrite: true });
+    expect(await check(scope, move)).toMatchObject({ writes: 1, replaces: 1, kept: 0 });
   });
 
   it('move a prefix with values and leases, and replace existing keys only on request', async () => {
@@ -148,8 +156,8 @@ describe('bulk operations', () => {
     await put('new/b', 'in the way');
     const move = rename('move', 'old/', 'new/');
     const checked = await check(below('old/'), move);
-    expect(checked).toMatchObject({ changes: 1, occupied: 1, replaces: 0, onLease: 1 });
-    expect(checked.sample.map(({ exists }) => exists)).toEqual([false, true]);
+    expect(checked).toMatchObject({ writes: 1, kept: 1, replaces: 0, onLease: 1 });
+    expect(checked.sample.map(({ verdict }) => verdict)).toEqual(['add', 'kept']);
     const done = await run(below('old/'), move, checked.revision);
     expect(await contents()).toEqual({ 'new/a': 'A', 'new/b': 'in the way', 'old/b': 'B' });
     const moved = await etcd.range({ key: Buffer.from('new/a') });
@@ -157,9 +165,9 @@ describe('bulk operations', () => {
     await undo(done.id);
     expect(await contents()).toEqual({ 'old/a': 'A', 'new/b': 'in the way', 'old/b': 'B' });
 
-    const replacing = rename('move', 'old/', 'new/', true);
+    const replacing = rename('move', 'old/', 'new/', { overwrite: true });
     const again = await check(below('old/'), replacing);
-    expect(again).toMatchObject({ changes: 2, occupied: 0, replaces: 1 });
+    expect(again).toMatchObject({ writes: 2, kept: 0, replaces: 1 });
     const replaced = await run(below('old/'), replacing, again.revision);
     expect(await contents()).toEqual({ 'new/a': 'A', 'new/b': 'B' });
     await undo(replaced.id);
@@ -170,13 +178,13 @@ describe('bulk operations', () => {
     const { ID } = await etcd.leaseGrant({ ID: 0n, TTL: 600 });
     await put('p/a', 'A', ID);
     await put('p/q/a', 'deeper');
-    const copy = { ...rename('copy', 'p/', 'p/q/', true), includesLeased: true };
+    const copy = rename('copy', 'p/', 'p/q/', { overwrite: true, includesLeased: true });
     const checked = await check(below('p/'), copy);
     // p/q/a is itself a source key, so it is not overwritten.
-    expect(checked).toMatchObject({ changes: 1, occupied: 1 });
+    expect(checked).toMatchObject({ writes: 1, kept: 1 });
     await run(below('p/'), copy, checked.revision);
     expect(await contents()).toEqual({ 'p/a': 'A', 'p/q/a': 'deeper', 'p/q/q/a': 'deeper' });
-    const one = { ...rename('copy', 'p/a', 'z'), includesLeased: true };
+    const one = rename('copy', 'p/a', 'z', { includesLeased: true });
     await run(named('p/a'), one, (await check(named('p/a'), one)).revision);
     expect((await etcd.range({ key: Buffer.from('z') })).kvs[0]?.lease).toBe(0n);
   });
@@ -187,7 +195,7 @@ describe('bulk operations', () => {
     await put('t/2', 'b', ID);
     const action: BulkAction = { kind: 'lease', lease: null, ttl: 90 };
     const checked = await check(below('t/'), action);
-    expect(checked).toMatchObject({ changes: 2, same: 0 });
+    expect(checked).toMatchObject({ writes: 2, same: 0 });
     await expect(
       run(below('t/'), { ...action, lease: leaseToHex(ID) }, checked.revision),
     ).rejects.toMatchObject({ code: 'InvalidArgument' });
@@ -204,14 +212,14 @@ describe('bulk operations', () => {
     const onto: BulkAction = { kind: 'lease', lease: leaseToHex(ID) };
     const keys = named('l/a', 'l/b', 'l/none');
     const checked = await check(keys, onto);
-    expect(checked).toMatchObject({ scanned: 2, changes: 2, same: 0 });
+    expect(checked).toMatchObject({ scanned: 2, writes: 2, same: 0 });
     const done = await run(keys, onto, checked.revision);
     const leases = async () =>
       (await etcd.range({ key: Buffer.from('l/'), rangeEnd: Buffer.from('l0') })).kvs.map(
         (kv) => kv.lease === ID,
       );
     expect(await leases()).toEqual([true, true, false]);
-    expect(await check(keys, onto)).toMatchObject({ changes: 0, same: 2 });
+    expect(await check(keys, onto)).toMatchObject({ writes: 0, same: 2 });
     expect((await contents())['l/a']).toBe('of l/a');
     await undo(done.id);
     expect(await leases()).toEqual([false, false, false]);

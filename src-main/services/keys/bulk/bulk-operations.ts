@@ -4,17 +4,13 @@ import { type Clock, sleep, systemClock } from '#base/clock.ts';
 import { type Disposable, DisposableStore } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import { CodedError } from '#base/errors.ts';
+import { withholdsLeased } from '#common/plans/verdict.ts';
 import type { CallParsed } from '#contract/calls.ts';
-import type {
-  BulkAction,
-  BulkCheck,
-  BulkProgress,
-  BulkScope,
-  UndoCheck,
-} from '#contract/keys/bulk.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
 import type { KeyOperation, SkippedKey } from '#contract/keys/operations.ts';
+import type { PlanPreview, PlanRules } from '#contract/keys/plan.ts';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
-import type { StreamParsed } from '#contract/streams.ts';
+import type { StreamName, StreamParsed } from '#contract/streams.ts';
 import { compareMessage } from '#messages/compare.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -30,15 +26,27 @@ import type { ReplayPolicy } from '../revisions/replay-policy.ts';
 import { bulkSteps, checkBulk, type PlanEtcd, withGrantedLease } from './bulk-plan.ts';
 import type { RunProgress } from './bulk-progress.ts';
 import { runBulk } from './bulk-runner.ts';
-import { checkCreateOnly, checkReading, firstStagedKey, readAndCheck } from './import-check.ts';
-import { checkDeletion } from './import-deletion.ts';
+import {
+  checkCreateOnly,
+  checkMatch,
+  checkReading,
+  firstStagedKey,
+  readAndCheck,
+} from './import-check.ts';
 import { ImportStaging, type ReadingChoice } from './import-staging.ts';
 import { findUnsettled, JournalRecovery, type OpenJournal } from './journal-recovery.ts';
-import { type CheckedRules, type ImportChoice, importSteps } from './key-import.ts';
-import { withoutEndedLeases, withoutExpiredValues } from './lease-check.ts';
+import { type ImportRequest, importSteps } from './key-import.ts';
+import { leaseAdapterOf } from './lease-check.ts';
 import type { OperationFile } from './operation-file.ts';
 import { OperationFolder } from './operation-folder.ts';
-import { type ApplyWork, editOf, isRevert, type Work, writesPerKey } from './operation-header.ts';
+import {
+  type ApplyWork,
+  editOf,
+  type ImportWork,
+  isRevert,
+  type Work,
+  writesPerKey,
+} from './operation-header.ts';
 import type { Operation } from './operation-state.ts';
 import { targetsOf, toProgress, toView, unreadableView } from './operation-view.ts';
 import {
@@ -54,17 +62,14 @@ import { firstChangedKey, stageChanges } from './staged-changes.ts';
 import { guardedKeyReplay, type OutcomeSource } from './txn-outcome.ts';
 import { checkUndo, countDeleted } from './undo-check.ts';
 import { UndoDownloads } from './undo-downloads.ts';
+import { namedKeysTest, rulesOf, toBulkAction, toImportRules } from './work-rules.ts';
 
 /** A short retry deadline, so that the user soon learns whether an operation can start. */
 const START_RETRY_FOR_MS = 5_000;
 const STOP_POLL_MS = 20;
 
-interface ImportRunInput extends ImportChoice {
-  id: string;
-  /** Imports the valid entries of a file that has errors. */
-  skipErrors?: boolean;
-  fileName?: string | undefined;
-}
+type RunInput<N extends StreamName> = Omit<StreamParsed<N>, 'clusterId' | 'stays' | 'skipErrors'> &
+  Detachable;
 
 /** With `stays`, the operation continues after its caller disconnects. */
 interface Detachable {
@@ -98,60 +103,62 @@ export class BulkOperations implements Disposable {
   /** Streams a preview of an operation. Each item holds the totals so far. */
   check(
     input: Omit<StreamParsed<'keys.bulkCheck'>, 'clusterId'>,
-    sink: StreamSink<BulkCheck>,
+    sink: StreamSink<PlanPreview>,
   ): StreamSource {
-    const { scope, action, ...options } = input;
     const [etcd, access] = [this.#etcd, this.#access];
     return pausable(sink, async function* (signal) {
       const role = await RoleCheck.begin(access);
-      yield* checkBulk(etcd, scope, action, signal, { ...options, role });
+      yield* checkBulk(etcd, { ...input, role }, signal);
     });
   }
 
   /** Streams a preview of a staged import. Each item holds the totals so far. Throws NotFound. */
   checkImport(
-    { id, format, encoding, ...rules }: { id: string } & CheckedRules & ReadingChoice,
+    { id, format, encoding, ...request }: { id: string } & ImportRequest & ReadingChoice,
     sink: StreamSink<ImportCheck>,
   ): StreamSource {
     const read = this.imports.read.bind(this.imports, id, {
       format,
       encoding,
-      prefix: rules.prefix,
+      prefix: request.prefix,
     });
     const { clock } = this.#retry;
     return pausable(sink, (signal) =>
-      readAndCheck(this.#etcd, read, rules, signal, clock, RoleCheck.begin(this.#access)),
+      readAndCheck(this.#etcd, read, request, signal, clock, RoleCheck.begin(this.#access)),
     );
   }
 
   /** Starts an operation. Throws FailedPrecondition while another one is running. */
   run(
-    { stays, ...request }: { scope: BulkScope; action: BulkAction; revision: number } & Detachable,
+    { stays, ...request }: RunInput<'keys.bulkRun'>,
     sink: StreamSink<BulkProgress>,
   ): Promise<StreamSource> {
     return this.#start(sink, stays, async (role, signal) => {
       await role.checkSteps(() => bulkSteps(this.#startupReader, request, signal, role.keys));
-      const [first = { key: new Uint8Array() }] = targetsOf(request.scope);
-      const action = await withGrantedLease(this.#etcd, request.action);
-      return this.#create({ kind: 'bulk', ...request, action }, first.key);
+      const { scope, revision, rules = {} } = request;
+      const [first = { key: new Uint8Array() }] = targetsOf(scope);
+      const action = toBulkAction(await withGrantedLease(this.#etcd, request.action), rules);
+      return this.#create({ kind: 'bulk', scope, action, revision }, first.key);
     });
   }
 
   /** Starts importing a staged file. Throws FailedPrecondition while another operation is running. */
   runImport(
-    { id, stays, skipErrors = false, ...choice }: ImportRunInput & Detachable,
+    input: RunInput<'keys.importRun'> & { skipErrors?: boolean },
     sink: StreamSink<BulkProgress>,
   ): Promise<StreamSource> {
-    return this.#start(sink, stays, (role, signal) =>
+    const { id, rules = {}, folder, revision, fileName } = input;
+    return this.#start(sink, input.stays, (role, signal) =>
       this.imports.beginOperation(id, async (file) => {
-        checkReading(file, skipErrors);
-        if (choice.deletion) await checkDeletion(file, choice.deletion);
+        checkReading(file, input.skipErrors ?? false);
+        if (folder) await checkMatch(file, folder);
         const { path, count, isNew, liveLeases } = file;
-        const all = { ...choice, count, isNew, liveLeases, cursor: null };
-        await role.checkSteps(() => importSteps(this.#startupReader, path, all, signal, role.keys));
-        await checkCreateOnly(this.#etcd, file, choice);
-        const work: Work = { kind: 'import', format: 'jsonl', count, isNew, liveLeases, ...choice };
-        return this.#create(work, await firstStagedKey(path), path);
+        const staged = { format: 'jsonl', count, isNew, liveLeases, revision, fileName } as const;
+        const work: ImportWork = { kind: 'import', ...staged, ...toImportRules(rules, folder) };
+        const etcd = this.#startupReader;
+        await role.checkSteps(() => importSteps(etcd, path, work, null, signal, role.keys));
+        await checkCreateOnly(this.#etcd, file, work);
+        return this.#create(work, folder ?? (await firstStagedKey(path)), path);
       }),
     );
   }
@@ -173,30 +180,26 @@ export class BulkOperations implements Disposable {
 
   /** Starts undoing an operation, or resumes an unfinished undo. Throws NotFound or FailedPrecondition. */
   undo(
-    {
-      id,
-      stays,
-      includesLeased,
-    }: { id: string; includesLeased?: boolean | undefined } & Detachable,
+    { id, stays, rules = {} }: RunInput<'keys.bulkUndo'>,
     sink: StreamSink<BulkProgress>,
     policy: ReplayPolicy = {},
   ) {
-    const rules = { policy, includesLeased };
     return this.#start(sink, stays, async (role, signal) => {
       const undone = await this.#recovery.settleTree(id, (one) =>
         one.undos.find(({ canResume }) => canResume),
       );
-      const unfinished = undone.requireUndoable(includesLeased);
-      if (unfinished) return { ...(await this.#reopen(unfinished, role, signal)), ...rules };
+      const unfinished = undone.requireUndoable(rules);
+      if (unfinished) return { ...(await this.#reopen(unfinished, role, signal)), policy, rules };
       await this.#recovery.settle(id);
       const planned = { target: undone, earlierUndos: undone.undos, journal: undefined };
       await role.checkSteps(() => undoStepsToCheck(this.#folder, planned));
       const { firstKey, work } = undone.header;
-      const edit = await planEditUndo(this.#startupReader, this.#folder, undone, includesLeased);
+      const edit = await planEditUndo(this.#startupReader, this.#folder, undone, rules);
       const undo: Work = { kind: 'undo', of: id, writesPerKey: writesPerKey(work), ...edit };
       if (isRevert(work)) undo.isOfRevert = true;
       if (undone.isReversal) undo.isRedo = true;
-      return { ...(await this.#create(undo, firstKey)), ...rules, isNewUndo: true };
+      if (!withholdsLeased(rules)) undo.includesLeased = true;
+      return { ...(await this.#create(undo, firstKey)), policy, isNewUndo: true };
     });
   }
 
@@ -205,13 +208,14 @@ export class BulkOperations implements Disposable {
     id: string,
     signal: AbortSignal,
     policy: ReplayPolicy = {},
-    { listsAll, includesLeased }: Partial<CallParsed<'keys.undoCheck'>> = {},
-  ): Promise<UndoCheck> {
+    { listsAll, rules: wanted = {} }: Partial<CallParsed<'keys.undoCheck'>> = {},
+  ): Promise<PlanPreview> {
     this.#requireIdle();
     await this.#folder.requireUnclaimed();
     const [etcd, folder] = [this.#startupReader, this.#folder];
     const undone = await folder.get(id);
-    const before = undone.requireUndoable(includesLeased);
+    const before = undone.requireUndoable(wanted);
+    const rules = before ? resumedRules(before.header.work, wanted) : wanted;
     const { journal } = await this.#recovery.open(id);
     await journal.close();
     const resumed = before && (await folder.open(before.id, { withPending: true }));
@@ -222,19 +226,15 @@ export class BulkOperations implements Disposable {
     await role.noteSteps(() => undoStepsToCheck(folder, planned));
     role.requireReadable();
     const verdict = role.verdict();
-    const { edit } = await planEditUndo(etcd, folder, undone, includesLeased);
+    const { edit } = await planEditUndo(etcd, folder, undone, rules);
     const source = { connection: this.#etcd, folder, policy, retry: { ...this.#retry, signal } };
     const undo = unsentUndo(source, planned);
     const rejectsConflicts = edit?.keys !== undefined && before === undefined;
     const uncertain = undone.progress.uncertain + undone.undoneUncertain;
-    const check = await checkUndo(etcd, undo.steps, uncertain, {
-      signal,
-      rejectsConflicts,
-      listsAll,
-      includesLeased,
-    });
+    const check = await checkUndo(etcd, undo.steps, { signal, rejectsConflicts, listsAll, rules });
     return {
       ...check,
+      uncertain,
       ...(undo.mayRestoreDeleted() && { mayRestoreDeleted: true }),
       ...verdict,
     };
@@ -380,7 +380,7 @@ export class BulkOperations implements Disposable {
 
   async #run(
     operation: Operation,
-    { id, journal, startRevision, policy = {}, isNewUndo, includesLeased }: Opened,
+    { id, journal, startRevision, policy = {}, isNewUndo, rules: wanted = {} }: Opened,
     signal: AbortSignal,
     sink: StreamSink<BulkProgress>,
   ): Promise<void> {
@@ -405,12 +405,15 @@ export class BulkOperations implements Disposable {
     const { work } = journal.header;
     const [edit, isUndo] = [editOf(work), work.kind === 'undo'];
     const rejectsConflicts = edit?.keys !== undefined;
-    const byDefault = isUndo && edit === null ? withoutExpiredValues : undefined;
+    const rules = resumedRules(work, wanted);
+    // An edit is undone entirely or not at all, so it leaves no key out.
+    const adaptsLeases = isUndo && (edit === null || !withholdsLeased(rules));
     const { thrown, ...end } = await runBulk(writer, steps, {
       ...options,
       ...undoOptions,
       rejectsConflicts,
-      adaptLeases: includesLeased ? withoutEndedLeases : byDefault,
+      isNamed: namedKeysTest(operation.root.header),
+      adaptLeases: adaptsLeases ? leaseAdapterOf(rules) : undefined,
       // The journal may have the only copy of a value that an undo restores.
       holdsOversized: isUndo,
     });
@@ -486,6 +489,11 @@ export class BulkOperations implements Disposable {
 interface Opened extends OpenJournal {
   policy?: ReplayPolicy;
   isNewUndo?: true;
-  /** Applies only to this run of an undo, and is not journaled. */
-  includesLeased?: boolean | undefined;
+  /** The rules of the request that resumes an undo. */
+  rules?: PlanRules;
+}
+
+/** An operation keeps its rules, but the user may add the consent to leases when repeating an unfinished undo. */
+function resumedRules(work: Work, wanted: PlanRules): PlanRules {
+  return withholdsLeased(wanted) ? rulesOf(work) : wanted;
 }

@@ -2,10 +2,11 @@
 
 import { compareBytes, successor } from '#base/bytes.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
-import { type WrittenLease, writtenLease } from '#common/leases/written-lease.ts';
+import { writtenLease } from '#common/leases/written-lease.ts';
+import { decide, isWrite } from '#common/plans/verdict.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
-import type { BulkAction, BulkCheck, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
-import { MAX_BULK_SAMPLE } from '#contract/keys/bulk-limits.ts';
+import type { BulkAction, BulkRange, BulkScope } from '#contract/keys/bulk.ts';
+import type { PlanPreview } from '#contract/keys/plan.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
@@ -13,7 +14,6 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
 import { hexToLease, leaseToHex } from '../../shared/ids.ts';
 import { leaseTimeOf, rejectOverdue } from '../../shared/lease-time.ts';
-import type { RoleCheck } from '../../users/role-check.ts';
 import type { BulkChange, BulkStep } from '../bulk-change.ts';
 import { grantLease } from '../key-edit.ts';
 import { KEYS_WITH_LEASES } from '../key-leases.ts';
@@ -22,15 +22,10 @@ import { KeyLookup, nameOf } from '../key-lookup.ts';
 import { countAll, isBefore } from '../key-seek.ts';
 import { revisionNow } from '../keys.ts';
 import { scanPages } from '../paged-scan.ts';
-import {
-  type CopyVerdict,
-  copyChange,
-  copyVerdict,
-  destinationOf,
-  needsStep,
-} from './copy-plan.ts';
+import { UsableLeases } from '../usable-leases.ts';
+import { copyChange, destinationOf, type KeptRules, needsStep, planWrite } from './copy-plan.ts';
 import { overlapReads } from './overlap-reads.ts';
-import { SampleLimit } from './sample-limit.ts';
+import { type Decision, PlanTally, type TallyOptions } from './plan-tally.ts';
 
 /** Concurrent reads of individually listed keys. Each value can be as large as a whole request. */
 const CONCURRENT_READS = 8;
@@ -39,17 +34,16 @@ export type PlanEtcd = Pick<EtcdConnection, 'range' | 'txn' | 'leaseTimeToLive'>
   Partial<Pick<EtcdConnection, 'mayBe' | 'rangeStream' | 'roundTripMs'>>;
 
 /** A key in the scope and the action planned for it. */
-export interface PlannedKey {
+interface PlannedRow extends Decision {
   row: KeyValue;
   /** The destination of a copy or move, otherwise null. */
   target: Buffer | null;
   /** The key that already exists at the destination, if any. */
   present: KeyValue | null;
-  verdict: CopyVerdict;
 }
 
-export interface PlannedPage {
-  keys: PlannedKey[];
+interface PlannedPage {
+  keys: PlannedRow[];
   revision: number;
   /** Number of keys left in the scope, including this page. */
   remaining: number;
@@ -68,18 +62,14 @@ export interface PlanOptions {
   access?: KeyAccess | undefined;
 }
 
-/** See `keys.bulkCheck`. */
-interface CheckOptions {
-  sampleSize?: number | undefined;
-  listsAll?: boolean | undefined;
-  matchedAt?: number | undefined;
-  role: RoleCheck;
+interface BulkRequest {
+  scope: BulkScope;
+  action: BulkAction;
+  rules?: KeptRules | undefined;
 }
 
 /** An operation as it was previewed, and its progress. */
-export interface CheckedBulk {
-  scope: BulkScope;
-  action: BulkAction;
+interface CheckedBulk extends BulkRequest {
   revision: number;
   /** The last key that was processed. Absent before the first one. */
   after?: Buffer;
@@ -102,15 +92,14 @@ interface RowPage {
  * Plans every key in the scope, or only those in `rest` when resuming. Throws InvalidArgument, Compacted and connection
  * errors.
  */
-export async function* planKeys(
+async function* planKeys(
   etcd: PlanEtcd,
-  scope: BulkScope,
-  action: BulkAction,
+  request: BulkRequest,
   options: PlanOptions,
   signal: AbortSignal,
-  rest = scope,
+  rest = request.scope,
 ): AsyncGenerator<PlannedPage, undefined> {
-  const planner = new Planner(etcd, scope, action, options);
+  const planner = new Planner(etcd, request, options);
   const plan = async ({ rows, revision, remaining, isLast }: RowPage): Promise<PlannedPage> => {
     const keys = await planner.plan(rows, options.mayMix ? 0 : revision, signal);
     return { keys, revision, remaining, isLast };
@@ -122,64 +111,48 @@ export async function* planKeys(
 /** Previews an operation, yielding the running totals after each page. */
 export async function* checkBulk(
   etcd: PlanEtcd,
-  scope: BulkScope,
-  action: BulkAction,
+  request: BulkRequest & TallyOptions & { matchedAt?: number | undefined },
   signal: AbortSignal,
-  {
-    sampleSize = MAX_BULK_SAMPLE,
-    listsAll,
-    matchedAt = Number.POSITIVE_INFINITY,
-    role,
-  }: CheckOptions,
-): AsyncGenerator<BulkCheck, undefined> {
-  const sample: BulkCheck['sample'] = [];
-  const limit = new SampleLimit(sampleSize, listsAll);
-  const check = { scanned: 0, changes: 0, replaces: 0, occupied: 0, same: 0, onLease: 0 };
-  let leased = 0;
-  let outdated = 0;
-  let unjoined: Uint8Array | undefined;
+): AsyncGenerator<PlanPreview, undefined> {
+  const { scope, action, matchedAt = Number.POSITIVE_INFINITY } = request;
+  const tally = new PlanTally(request);
+  const { totals, role } = tally;
   const unseen = namedKeys(scope);
+  const leases = new UsableLeases(etcd, role.keys);
   // Only a copy compares values.
   const options = { revision: 0, keysOnly: action.kind !== 'copy', access: role.keys };
-  for await (const page of planKeys(etcd, scope, action, options, signal)) {
-    const total = check.scanned + page.remaining;
-    for (const { row, target, present, verdict } of page.keys) {
-      check.scanned += 1;
+  for await (const page of planKeys(etcd, request, options, signal)) {
+    totals.total = totals.scanned + page.remaining;
+    totals.revision = Math.min(page.revision, matchedAt);
+    const attached = role.keys.isRestricted ? page.keys.filter(takesLeaseAlong) : [];
+    await leases.read(attached.map(({ row }) => row.lease));
+    for (const { row } of attached) if (!leases.has(row.lease)) role.noteForbiddenLease(row.key);
+    for (const planned of page.keys) {
+      const { row, target, verdict } = planned;
+      totals.scanned += 1;
       unseen.delete(nameOf(row.key));
-      if (target !== null && 'to' in action && lacksSeparator(action, target)) unjoined ??= target;
-      if (verdict === 'change' && target !== null) role.noteWrite(target);
-      if (verdict === 'change' && action.kind !== 'copy') role.noteWrite(row.key);
-      if (verdict === 'change' && row.modRevision > matchedAt) {
-        outdated += 1;
+      if (target && 'to' in action && lacksSeparator(action, target)) totals.unjoined ??= target;
+      if (isWrite(verdict) && row.modRevision > matchedAt) {
+        totals.skipped += 1;
         continue;
       }
-      if (verdict === 'change') check.changes += 1;
-      if (verdict === 'change' && present !== null) check.replaces += 1;
-      if (verdict === 'occupied') check.occupied += 1;
-      if (verdict === 'same') check.same += 1;
-      if (row.lease !== 0n) check.onLease += 1;
-      if (
-        action.kind === 'copy' &&
-        verdict !== 'same' &&
-        leaseOf(row, present, action).needsConsent
-      )
-        leased += 1;
-      if (verdict === 'same' || verdict === 'leased') continue;
-      const { key } = row;
-      if (limit.admits(sample.length, key.length + (target?.length ?? 0))) {
-        sample.push({ key: new Uint8Array(key), target, exists: present !== null });
-      }
+      const key = target ?? row.key;
+      tally.count(key, planned);
+      if (isWrite(verdict) && action.kind === 'move') role.noteWrite(row.key);
+      if (row.lease !== 0n) totals.onLease += 1;
+      if (isWrite(verdict) || verdict === 'kept')
+        tally.list({ key, verdict, source: target ? row.key : undefined });
     }
-    const { isLast } = page;
-    const revision = Math.min(page.revision, matchedAt);
-    const listed = isLast ? sample : sample.slice(0, sampleSize);
-    const totals: BulkCheck = { ...check, total, revision, sample: listed, isDone: isLast };
-    if (leased > 0) totals.leased = leased;
-    if (outdated > 0) totals.outdated = outdated;
-    if (unjoined !== undefined) totals.unjoined = unjoined;
-    if (isLast && unseen.size > 0) totals.missing = unseen.size;
-    yield isLast ? { ...totals, ...role.verdict() } : totals;
+    // Another lease replaces no value.
+    if (action.kind === 'lease') totals.replaces = 0;
+    if (page.isLast) totals.missing = unseen.size;
+    yield tally.report(page.isLast);
   }
+}
+
+/** etcd checks a put against all keys of the lease that it names. */
+function takesLeaseAlong({ verdict, lease, present }: PlannedRow): boolean {
+  return isWrite(verdict) && Boolean(lease) && lease !== present?.lease;
 }
 
 /**
@@ -189,14 +162,15 @@ export async function* checkBulk(
  */
 export async function* bulkSteps(
   etcd: PlanEtcd,
-  { scope, action, revision, after }: CheckedBulk,
+  request: CheckedBulk,
   signal: AbortSignal,
   access?: KeyAccess,
 ): AsyncGenerator<BulkStep, undefined> {
+  const { scope, action, revision, after } = request;
   if (action.kind === 'lease' && action.lease !== null) await checkLease(etcd, action.lease);
   const options = { revision: 0, keysOnly: false, mayMix: true, access };
   const rest = after === undefined ? scope : restOf(scope, after);
-  for await (const page of planKeys(etcd, scope, action, options, signal, rest)) {
+  for await (const page of planKeys(etcd, request, options, signal, rest)) {
     for (const [i, planned] of page.keys.entries()) {
       const { row, verdict, present } = planned;
       if (row.createRevision > revision) continue;
@@ -208,7 +182,7 @@ export async function* bulkSteps(
 }
 
 function changesOf(
-  { row, target, present }: PlannedKey,
+  { row, target, present, lease: copyLease = 0n }: PlannedRow,
   action: BulkAction,
   checkedAt: number,
 ): BulkChange[] {
@@ -221,7 +195,7 @@ function changesOf(
     const put = { value: null, lease: wanted };
     return [{ key, expectModRevision, put, old: { value: null, lease } }];
   }
-  const written = { key: target as Buffer, value, lease: leaseOf(row, present, action).lease };
+  const written = { key: target as Buffer, value, lease: copyLease };
   const copy = copyChange(written, present, checkedAt);
   // The source key must not change while it is copied.
   return [copy, { key, expectModRevision, put: action.kind === 'move' ? null : 'stays', old }];
@@ -267,9 +241,11 @@ export function restOf(scope: BulkScope, after: Buffer): BulkScope {
 class Planner {
   readonly #targets: KeyLookup;
   readonly #action: BulkAction;
+  readonly #rules: KeptRules;
   readonly #covers: (key: Buffer) => boolean;
 
-  constructor(etcd: PlanEtcd, scope: BulkScope, action: BulkAction, options: PlanOptions) {
+  constructor(etcd: PlanEtcd, { scope, action, rules = {} }: BulkRequest, options: PlanOptions) {
+    this.#rules = rules;
     this.#targets = new KeyLookup(etcd, options);
     this.#action = action;
     this.#covers = scopeTest(scope);
@@ -280,9 +256,9 @@ class Planner {
     rows: readonly KeyValue[],
     revision: number,
     signal: AbortSignal,
-  ): Promise<PlannedKey[]> {
+  ): Promise<PlannedRow[]> {
     const action = this.#action;
-    if (action.kind === 'delete') return rows.map((row) => stays(row, 'change'));
+    if (action.kind === 'delete') return rows.map((row) => stays(row, 'delete'));
     if (action.kind === 'lease') {
       const lease = action.lease === null ? 0n : hexToLease(action.lease);
       const isNew = action.ttl !== undefined;
@@ -294,17 +270,12 @@ class Planner {
       const target = targets[i] as Buffer;
       const present = found[i] ?? null;
       // A destination that is itself in the scope must not be overwritten before it is processed.
-      const overwrite = action.replace && !this.#covers(target);
-      // A move deletes its source, so it has work to do even if the values are equal.
-      const moved = present === null || overwrite ? 'change' : 'occupied';
-      const verdict =
-        action.kind === 'move'
-          ? moved
-          : copyVerdict(row.value, present, leaseOf(row, present, action), {
-              ...action,
-              overwrite,
-            });
-      return { row, target, present, verdict };
+      const isTaken = present !== null && this.#covers(target);
+      const rules = isTaken ? { ...this.#rules, overwrite: false } : this.#rules;
+      const source = { value: row.value, isLeased: row.lease !== 0n };
+      const decision =
+        action.kind === 'move' ? planMove(row, present, rules) : planWrite(source, present, rules);
+      return { row, target, present, ...decision };
     });
   }
 }
@@ -433,16 +404,13 @@ function checkAction(action: BulkAction): void {
   throw failure('InvalidArgument', keysMessage('samePrefix'));
 }
 
-/** A moved key is still the same key, so it takes its lease along. A copy is another key. */
-function leaseOf(
-  { lease }: KeyValue,
-  present: KeyValue | null,
-  { kind }: BulkAction,
-): WrittenLease<bigint> {
-  const liveLease = kind === 'move' ? lease : 0n;
-  return writtenLease({ hadLease: lease !== 0n, liveLease, currentLease: present?.lease ?? 0n });
+/** A moved key is still the same key, so it takes its lease along. Its source is deleted even if the values are equal. */
+function planMove(row: KeyValue, present: KeyValue | null, rules: KeptRules): Decision {
+  const facts = { hadLease: false, liveLease: row.lease, currentLease: present?.lease ?? 0n };
+  const { lease, needsConsent } = writtenLease(facts);
+  return { lease, verdict: decide({ write: present ? 'change' : 'add', needsConsent }, rules) };
 }
 
-function stays(row: KeyValue, verdict: PlannedKey['verdict']): PlannedKey {
+function stays(row: KeyValue, verdict: PlannedRow['verdict']): PlannedRow {
   return { row, target: null, present: null, verdict };
 }

@@ -9,6 +9,7 @@
 
 import { systemClock } from '#base/clock.ts';
 import { errorMessage } from '#base/errors.ts';
+import { displayBytes } from '#common/escapes.ts';
 import type { SkippedKey } from '#contract/keys/operations.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { clusterReplaced, isOverLimit, type RemoteError } from '#remote/errors.ts';
@@ -52,6 +53,8 @@ export interface BulkJournal {
 
 export interface BulkOptions extends RetryOptions {
   journal?: BulkJournal;
+  /** Returns whether the user has named the key of a write. Any other write fails the run before its round is sent. */
+  isNamed?: (change: BulkChange) => boolean;
   /** The progress to resume from. */
   resumeFrom?: RunProgress;
   /** The cluster's revision before this run. Without it, the history of a lost first transaction is not searched. */
@@ -193,7 +196,17 @@ class BulkRun {
     }
   }
 
+  #requireNamed(round: readonly PendingAttempt[]): void {
+    const { isNamed = () => true } = this.#options;
+    const changes = round.flatMap(({ steps }) => steps.flatMap((step) => step.changes));
+    const stray = changes.find((change) => change.put !== 'stays' && !isNamed(change));
+    if (stray === undefined) return;
+    const message = keysMessage('unnamedKey', { key: displayBytes(stray.key) });
+    throw failure('Internal', message, keysMessage('unnamedKeyHint'));
+  }
+
   async #writeRound(pending: PendingWrites, round: readonly PendingAttempt[]): Promise<void> {
+    this.#requireNamed(round);
     this.#noteDoubt();
     const attempts = pending.attempts.map((attempt) =>
       round.includes(attempt) ? { ...attempt, mayBeApplied: true } : attempt,

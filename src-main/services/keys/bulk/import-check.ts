@@ -1,6 +1,8 @@
 /** Parses a staged file and compares it with the cluster. By default, a file with errors cannot be imported. */
 
 import { type Clock, settlesWithin } from '#base/clock.ts';
+import { displayBytes } from '#common/escapes.ts';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
@@ -9,21 +11,21 @@ import type { RoleCheck } from '../../users/role-check.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged } from '../files/staged-entries.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
+import { findMismatch } from './file-match.ts';
 import type { StagedKeys } from './import-staging.ts';
-import { type CheckedRules, checkImport, type ImportChoice, importSteps } from './key-import.ts';
+import { checkImport, type ImportRequest, importSteps } from './key-import.ts';
+import type { ImportWork } from './operation-header.ts';
 
 const PROGRESS_EVERY_MS = 100;
 const NOTHING_READ: ImportCheck = {
+  ...NO_COUNTS,
   file: null,
   read: 0,
   scanned: 0,
   total: 0,
   revision: 0,
-  adds: 0,
-  changes: 0,
-  same: 0,
-  kept: 0,
   conflicts: 0,
+  withoutRevision: 0,
   sample: [],
   faults: [],
   faultCount: 0,
@@ -35,7 +37,7 @@ type Reading = (signal: AbortSignal, onRead: (share: number) => void) => Promise
 export async function* readAndCheck(
   etcd: PlanEtcd,
   start: Reading,
-  rules: CheckedRules,
+  request: ImportRequest,
   signal: AbortSignal,
   clock: Clock,
   role: Promise<RoleCheck>,
@@ -43,7 +45,7 @@ export async function* readAndCheck(
   let read = 0;
   const reading = start(signal, (share) => (read = share));
   while (!(await settlesWithin(PROGRESS_EVERY_MS, reading, clock))) yield { ...NOTHING_READ, read };
-  yield* checkImport(etcd, await reading, rules, signal, await role);
+  yield* checkImport(etcd, await reading, { ...request, role: await role }, signal);
 }
 
 /** Throws InvalidArgument if the format is ambiguous, or if the file has errors and `skipErrors` is not set. */
@@ -65,12 +67,12 @@ export function checkReading({ choices, faults, faultCount }: StagedKeys, skipEr
 /** Throws InvalidArgument if a file that may only create keys would overwrite a value. */
 export async function checkCreateOnly(
   etcd: PlanEtcd,
-  { path, count, isNew, liveLeases, isCreateOnly }: StagedKeys,
-  choice: ImportChoice,
+  { path, isCreateOnly }: StagedKeys,
+  work: ImportWork,
 ): Promise<void> {
   if (!isCreateOnly) return;
-  const work = { ...choice, count, isNew, liveLeases, cursor: null };
-  for await (const { changes } of importSteps(etcd, path, work, new AbortController().signal)) {
+  const { signal } = new AbortController();
+  for await (const { changes } of importSteps(etcd, path, work, null, signal)) {
     if (changes.every(({ old }) => old === null)) continue;
     throw failure(
       'InvalidArgument',
@@ -78,6 +80,13 @@ export async function checkCreateOnly(
       importsMessage('createOnlyHint'),
     );
   }
+}
+
+/** Throws InvalidArgument unless the file shows which keys to delete from the folder. */
+export async function checkMatch(file: StagedKeys, folder: Uint8Array): Promise<void> {
+  const mismatch = await findMismatch(file, folder);
+  if (mismatch === undefined) return;
+  throw failure('InvalidArgument', importsMessage(mismatch, { prefix: displayBytes(folder) }));
 }
 
 /** Returns the first key of a staged file, or an empty buffer if it has none. */

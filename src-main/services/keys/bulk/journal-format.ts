@@ -62,13 +62,15 @@ type StoredWork =
       overwrite: boolean;
       includesLeased?: boolean | undefined;
       liveLeases?: readonly bigint[] | undefined;
-      /** Up to 0.12. It has no effect. */
+      /** These two are from releases up to 0.12.0. */
       keepsLeases?: boolean | undefined;
+      isOwnPast?: boolean | undefined;
       except: readonly Uint8Array[];
       revision: number;
       fileName?: string | undefined;
       /** With it, the cursor is a key once all entries are processed. */
       deletion?: { prefix: Uint8Array; isAll: boolean; except: Uint8Array[] } | undefined;
+      isConfined?: true | undefined;
     }
   | {
       kind: 'undo';
@@ -77,14 +79,17 @@ type StoredWork =
       edit?: StoredEdit | undefined;
       isOfRevert?: true | undefined;
       isRedo?: true | undefined;
+      includesLeased?: boolean | undefined;
     };
 
-/** Releases up to 0.12.0 also wrote `restoredAt` and `dropsLease`, here and for each key. They are ignored. */
+/** Releases up to 0.12.0 also wrote `restoredAt`, here and for each key. It is now derived from the other journals. */
 interface StoredEdit {
   verb: 'create' | 'save' | 'delete';
   bytes: number;
   isReverted: boolean;
   keys?: { key: Buffer }[] | undefined;
+  /** Up to 0.12.0: the undo restores keys without their ended lease. */
+  dropsLease?: boolean | undefined;
 }
 
 interface StoredRange {
@@ -105,7 +110,7 @@ type StoredAction =
       to: Uint8Array;
       replace: boolean;
       includesLeased?: boolean | undefined;
-      /** Up to 0.12. These two have no effect. */
+      /** These two are from releases up to 0.12.0. */
       skipLeased?: boolean | undefined;
       keepsLeases?: boolean | undefined;
     }
@@ -420,26 +425,30 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
     }
     case 'import': {
       const { kind, format, count, isNew, overwrite, except, revision } = work;
-      const { fileName, includesLeased, liveLeases, deletion } = work;
+      const { fileName, keepsLeases, isOwnPast, includesLeased, liveLeases, deletion } = work;
       return {
         kind,
         format,
         count,
         isNew,
         overwrite,
-        keepsLeases: 'keepsLeases' in work ? work.keepsLeases : undefined,
+        keepsLeases,
         except,
         revision,
         fileName,
+        ...(isOwnPast && { isOwnPast }),
         ...(includesLeased && { includesLeased }),
         ...(liveLeases?.length && { liveLeases }),
         ...(deletion && {
           deletion: { prefix: deletion.prefix, isAll: deletion.isAll, except: deletion.except },
         }),
+        ...(work.isConfined && { isConfined: true }),
       };
     }
     case 'undo': {
       const { kind, of, writesPerKey, edit, isOfRevert, isRedo } = work;
+      const includesLeased =
+        work.includesLeased ?? (edit && 'dropsLease' in edit && edit.dropsLease);
       return {
         kind,
         of,
@@ -447,6 +456,7 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
         edit: edit && copyEdit(edit),
         isOfRevert,
         ...(isRedo && { isRedo }),
+        ...(includesLeased && { includesLeased }),
       };
     }
   }
@@ -467,10 +477,12 @@ function copyScope(scope: BulkScope | StoredScope): BulkScope & StoredScope {
   return { kind: scope.kind, ranges, keys: scope.keys };
 }
 
-function copyAction(action: StoredAction): BulkAction & StoredAction {
+function copyAction(
+  action: Extract<Work | StoredWork, { kind: 'bulk' }>['action'],
+): BulkAction & StoredAction {
   if (action.kind === 'delete') return { kind: action.kind };
   if (action.kind === 'lease') return { kind: action.kind, lease: action.lease };
-  const { from, to, replace } = action;
+  const { from, to, replace = false } = action;
   if (action.kind === 'move') return { kind: action.kind, from, to, replace };
   const { kind, includesLeased, skipLeased, keepsLeases } = action;
   return {

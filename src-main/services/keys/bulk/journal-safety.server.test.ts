@@ -19,7 +19,6 @@ const COPY: BulkAction = {
   kind: 'copy',
   from: Buffer.from('a/'),
   to: Buffer.from('c/'),
-  replace: true,
 };
 
 let server: TestMember;
@@ -41,7 +40,7 @@ function restartApp(): void {
 /** `onProgress` is called with each item of the operation's stream. */
 async function run(prefix: string, action = DELETE, onProgress = (_: BulkProgress) => {}) {
   const scope = { kind: 'prefix' as const, prefix: Buffer.from(prefix) };
-  const input = { scope, action, revision: await revisionNow() };
+  const input = { scope, action, rules: { overwrite: true }, revision: await revisionNow() };
   return lastItem<BulkProgress>((sink) => {
     const push = (item: BulkProgress) => {
       onProgress(item);

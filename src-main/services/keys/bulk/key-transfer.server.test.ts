@@ -91,13 +91,11 @@ describe('key export and import', () => {
     return id;
   };
   const check = (id: string, overwrite: boolean) =>
-    lastItem<ImportCheck>((sink) => bulk.checkImport({ id, overwrite }, sink));
-  const run = (
-    id: string,
-    overwrite: boolean,
-    revision: number,
-    except: readonly Uint8Array[] = [],
-  ) => lastItem<BulkProgress>((sink) => bulk.runImport({ id, overwrite, except, revision }, sink));
+    lastItem<ImportCheck>((sink) => bulk.checkImport({ id, rules: { overwrite } }, sink));
+  const run = (id: string, overwrite: boolean, revision: number, except: Buffer[] = []) =>
+    lastItem<BulkProgress>((sink) =>
+      bulk.runImport({ id, rules: { overwrite, except }, revision }, sink),
+    );
 
   beforeAll(async () => {
     server = await startMember(ANY_ENGINE);
@@ -144,8 +142,8 @@ describe('key export and import', () => {
     const id = await stage(text);
     const checked = await check(id, false);
     expect(checked).toMatchObject({
-      adds: NASTY.length,
-      changes: 0,
+      writes: NASTY.length,
+      replaces: 0,
       faultCount: 0,
       isDone: true,
     });
@@ -164,9 +162,9 @@ describe('key export and import', () => {
     const id = await stage(text.replaceAll('"value":"1"', '"value":"3"'));
     for (const overwrite of [false, true]) {
       const checked = await check(id, overwrite);
-      expect(checked).toMatchObject({ conflicts: 1, changes: overwrite ? 2 : 0 });
+      expect(checked).toMatchObject({ conflicts: 1, replaces: overwrite ? 2 : 0 });
       const [first] = checked.sample;
-      expect(first).toMatchObject({ what: 'conflict' });
+      expect(first).toMatchObject({ isConflict: true });
       expect(String(first?.key)).toBe('c/both');
       const [values] = await bulk.imports.readDeferred(id, [Buffer.from('c/both')]);
       expect([values?.before, values?.after].map(String)).toEqual(['2', '3']);
@@ -195,11 +193,11 @@ describe('key export and import', () => {
     await etcd.put({ key: Buffer.from('b'), value: Buffer.from('other'), lease: ID });
     await etcd.put({ key: Buffer.from('c'), value: Buffer.from('file') });
     const id = await stage(lines);
-    expect(await check(id, false)).toMatchObject({ adds: 2, changes: 0, same: 1, kept: 1 });
+    expect(await check(id, false)).toMatchObject({ writes: 2, replaces: 0, same: 1, kept: 1 });
     const checked = await check(id, true);
-    expect(checked).toMatchObject({ adds: 2, changes: 1, same: 1, kept: 0 });
+    expect(checked).toMatchObject({ writes: 3, replaces: 1, same: 1, kept: 0 });
     // The file does not record the value that it was based on.
-    expect(checked.sample.map(({ what }) => what)).toEqual(['conflict', 'add', 'add']);
+    expect(checked.sample.map(({ verdict }) => verdict)).toEqual(['change', 'add', 'add']);
     await etcd.put({ key: Buffer.from('d'), value: Buffer.from('meanwhile') });
     const done = await run(id, true, checked.revision);
     expect(done).toMatchObject({ changed: 2, conflicts: 1 });
@@ -217,13 +215,13 @@ describe('key export and import', () => {
     const { items } = await exported('large/', 'jsonl');
     expect(items.at(-1)).toEqual({ kind: 'done', keys: 20 });
     const checked = await check(await stage(lines.join('')), true);
-    expect(checked).toMatchObject({ same: 10, changes: 10 });
+    expect(checked).toMatchObject({ same: 10, replaces: 10 });
   });
 
   it('reject a file with errors, name the line and write nothing', async () => {
     const id = await stage('{"key":"a","value":"1"}\n{"key":"b"}\n');
     const checked = await check(id, true);
-    expect(checked).toMatchObject({ faultCount: 1, faults: [{ line: 2 }], adds: 1 });
+    expect(checked).toMatchObject({ faultCount: 1, faults: [{ line: 2 }], writes: 1 });
     await expect(run(id, true, checked.revision)).rejects.toMatchObject({
       code: 'InvalidArgument',
     });

@@ -1,4 +1,6 @@
 /** Finds the leases that have ended, and adapts an undo to them. */
+import { withholdsLeased } from '#common/plans/verdict.ts';
+import type { PlanRules } from '#contract/keys/plan.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { leaseTimeOf } from '../../shared/lease-time.ts';
 import { inParallel } from '../../shared/parallel.ts';
@@ -35,8 +37,12 @@ export class LeaseCheck {
 /** Changes a step whose puts name leases that have ended. The step is skipped if one of them remains. */
 export type LeaseAdapter = (step: BulkStep, ended: ReadonlySet<bigint>) => BulkStep;
 
+export function leaseAdapterOf(rules: PlanRules): LeaseAdapter {
+  return withholdsLeased(rules) ? withoutExpiredValues : withoutEndedLeases;
+}
+
 /** For an undo that includes leased keys: writes them without their ended lease, so that they never expire. */
-export function withoutEndedLeases(step: BulkStep, ended: ReadonlySet<bigint>): BulkStep {
+function withoutEndedLeases(step: BulkStep, ended: ReadonlySet<bigint>): BulkStep {
   const adapt = (change: BulkChange): BulkChange => {
     const { put } = change;
     if (put === null || put === 'stays' || !ended.has(put.lease ?? 0n)) return change;
@@ -49,7 +55,7 @@ export function withoutEndedLeases(step: BulkStep, ended: ReadonlySet<bigint>): 
  * Adapts a step of an undo to leases that have ended. An overwritten value would have expired by now, so the value that
  * replaced it is deleted. Other changes stay as they are and are skipped, because a key must not outlive its lease.
  */
-export function withoutExpiredValues(step: BulkStep, ended: ReadonlySet<bigint>): BulkStep {
+function withoutExpiredValues(step: BulkStep, ended: ReadonlySet<bigint>): BulkStep {
   const adapt = (change: BulkChange): BulkChange => {
     const { put, old } = change;
     if (old === null || put === null || put === 'stays' || put.value === null) return change;

@@ -1,7 +1,6 @@
 /** Describes what an operation does, which is enough to resume it and to list it. */
 import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
 import type { EditVerb } from '#contract/keys/operations.ts';
-import type { ImportDeletion } from '#contract/keys/transfer.ts';
 
 /** An operation that applies the differences of a comparison. */
 export interface ApplyWork {
@@ -29,28 +28,40 @@ export interface EditInfo {
   keys?: { key: Buffer }[] | undefined;
 }
 
+/** The rules of a copy or a move, in their stored form. See `rulesOf`. */
+type ActionRules = Partial<
+  Record<'replace' | 'includesLeased' | 'skipLeased' | 'keepsLeases', boolean | undefined>
+>;
+
+/** Its rules are in their stored form. See `rulesOf`. */
+export interface ImportWork {
+  kind: 'import';
+  /** The format of the stored copy of the file. */
+  format: 'jsonl' | 'yaml';
+  overwrite: boolean;
+  includesLeased?: boolean | undefined;
+  keepsLeases?: boolean | undefined;
+  isOwnPast?: boolean | undefined;
+  /** See StagedKeys. */
+  liveLeases?: readonly bigint[] | undefined;
+  except: readonly Uint8Array[];
+  deletion?: { prefix: Uint8Array; isAll: boolean; except: Uint8Array[] } | undefined;
+  /** The file is matched with the prefix of `deletion`, as in file-match.ts. 0.13.0 wrote its other keys too. */
+  isConfined?: true | undefined;
+  revision: number;
+  fileName?: string | undefined;
+  /** Number of entries in the file. */
+  count: number;
+  /** A bitmap of the entries that the preview has planned as new keys. */
+  isNew?: Uint8Array | undefined;
+}
+
 export type Work =
   /** `revision` is the key's mod revision before the edit. */
   | { kind: 'edit'; revision: number; edit: EditInfo }
-  | { kind: 'bulk'; scope: BulkScope; action: BulkAction; revision: number }
+  | { kind: 'bulk'; scope: BulkScope; action: BulkAction & ActionRules; revision: number }
   | ApplyWork
-  | {
-      kind: 'import';
-      /** The format of the stored copy of the file. */
-      format: 'jsonl' | 'yaml';
-      overwrite: boolean;
-      includesLeased?: boolean | undefined;
-      /** See StagedKeys. */
-      liveLeases?: readonly bigint[] | undefined;
-      except: readonly Uint8Array[];
-      deletion?: ImportDeletion | undefined;
-      revision: number;
-      fileName?: string | undefined;
-      /** Number of entries in the file. */
-      count: number;
-      /** A bitmap of the entries whose keys did not exist at the time of the preview. */
-      isNew?: Uint8Array | undefined;
-    }
+  | ImportWork
   | {
       kind: 'undo';
       of: string;
@@ -59,6 +70,7 @@ export type Work =
       isOfRevert?: true | undefined;
       /** It applies the original change again. */
       isRedo?: true | undefined;
+      includesLeased?: boolean | undefined;
     };
 
 /** Returns true for the revert of a revision, and for its undos and redos. */

@@ -84,9 +84,17 @@ it('keeps every operation while they are undone, newest first', () => {
   expect(expiredAfter(...folders, ...undos)).toEqual([]);
 });
 
-it('counts the redos of a rename as operations on one key', () => {
+it('counts a rename with its undos and redos as one', () => {
   const chain = Array.from({ length: 2 * MAX_EDITS_KEPT }, (_, i) => undoOfRename(`b${i + 2}`));
-  expect(expiredAfter(folder(1), RENAME, ...chain)).toEqual(['b2']);
+  expect(expiredAfter(folder(1), RENAME, ...chain)).toEqual([]);
+});
+
+it('lets no redo displace an operation, and expires it together with its undos', () => {
+  const undoOf = (n: number): Done => [{ kind: 'undo', of: `b${n}`, writesPerKey: 1 }, 2];
+  const redone = [folder(2), undoOf(1), undoOf(2)];
+  const others = times(MAX_OPERATIONS_KEPT - 1, folder(2));
+  expect(expiredAfter(...redone, ...others)).toEqual([]);
+  expect(expiredAfter(...redone, ...others, folder(2))).toEqual(['b3', 'b2', 'b1']);
 });
 
 it.each([

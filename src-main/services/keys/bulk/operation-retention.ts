@@ -63,25 +63,26 @@ export function deletableOf(
 }
 
 /**
- * Each group has its own limit. Only edits record their size, so only they are also limited by it. Undos are counted
- * apart, because undoing the newest operations must not delete the older ones that the user undoes next.
+ * An operation counts as one with its undos and redos, and is as old as the newest of them. Each group has its own limit.
+ * Only edits record their size, so only they are also limited by it.
  */
 function beyondLimits(all: readonly Operation[]): Operation[] {
   const totals = new Map<string, { count: number; bytes: number }>();
-  return all.filter((operation) => {
-    const edit = editOf(operation.header.work);
-    const kind = isRevert(operation.header.work) ? 'revert' : 'bulk';
-    const group = `${edit ? 'edit' : `${extentOf(operation)} ${kind}`} ${operation.isReversal}`;
+  const expired = [...new Set(all.map(({ root }) => root))].filter((root) => {
+    const edit = editOf(root.header.work);
+    const kind = isRevert(root.header.work) ? 'revert' : 'bulk';
+    const group = `${edit ? 'edit' : `${extentOf(root)} ${kind}`} ${root.isReversal}`;
     const total = totals.getOrInsert(group, { count: 0, bytes: 0 });
     total.count += 1;
     total.bytes += edit?.bytes ?? 0;
-    const limit = edit || operation.isForOneKey ? MAX_EDITS_KEPT : MAX_OPERATIONS_KEPT;
+    const limit = edit || root.isForOneKey ? MAX_EDITS_KEPT : MAX_OPERATIONS_KEPT;
     return total.count > limit || (total.count > 1 && total.bytes > MAX_EDIT_BYTES_KEPT);
   });
+  return all.filter(({ root }) => expired.includes(root));
 }
 
 /** A small operation, such as the deletion of a folder with one key, must not displace a larger one either. */
-function extentOf({ isForOneKey, root: { header, progress } }: Operation): string {
+function extentOf({ isForOneKey, header, progress }: Operation): string {
   if (isForOneKey) return 'one key';
   return progress.changed + progress.uncertain <= writesPerKey(header.work) ? 'small' : 'large';
 }

@@ -5,7 +5,9 @@
  * its own undos return them. An operation gets a second undo if the first cannot be resumed. The second supersedes the
  * first and everything below it, so no write is reverted twice, and the counts need no list of keys.
  */
+import { withholdsLeased } from '#common/plans/verdict.ts';
 import type { OperationState } from '#contract/keys/operations.ts';
+import type { PlanRules } from '#contract/keys/plan.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { failure } from '../../shared/errors.ts';
 import type { RunProgress } from './bulk-progress.ts';
@@ -141,15 +143,15 @@ export class Operation {
   }
 
   /**
-   * Returns the undo to resume, or undefined if undoing needs a new one. Throws NotFound if nothing is left to undo. With
-   * `includesLeased`, the keys that the last undo has skipped for their lease are left.
+   * Returns the undo to resume, or undefined if undoing needs a new one. Throws NotFound if nothing is left to undo. If the
+   * rules include them, the keys that the last undo has skipped for their lease are left.
    */
-  requireUndoable(includesLeased = false): Operation | undefined {
+  requireUndoable(rules: PlanRules = {}): Operation | undefined {
     const latest = this.undos.at(-1);
     if (latest?.canResume) return latest;
     if (this.canUndo || !(this.hasWritten || this.isSuperseded)) return undefined;
     const hasLeased = latest?.state === 'done' && latest.progress.leaseEnded > 0;
-    if (includesLeased && hasLeased && !this.isHidden) return undefined;
+    if (hasLeased && !withholdsLeased(rules) && !this.isHidden) return undefined;
     const reason = this.isSuperseded ? 'superseded' : 'restSkipped';
     const message = keysMessage(this.state === 'undone' ? 'alreadyUndone' : reason);
     throw failure('NotFound', message, this.#hintAtUndo(this.isReversal));

@@ -2,7 +2,9 @@
 
 import { rename, rm } from 'node:fs/promises';
 import type { Clock } from '#base/clock.ts';
+import { withholdsLeased } from '#common/plans/verdict.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
+import type { PlanRules } from '#contract/keys/plan.ts';
 import { keysMessage } from '#messages/keys.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../../shared/errors.ts';
@@ -21,6 +23,7 @@ import type { Operation } from './operation-state.ts';
 import { OwnWrites } from './own-writes.ts';
 import type { RetryOptions } from './retry.ts';
 import { stagedSteps } from './staged-changes.ts';
+import { rulesOf } from './work-rules.ts';
 
 interface Source {
   etcd: PlanEtcd;
@@ -96,13 +99,15 @@ export async function planEditUndo(
   etcd: PlanEtcd,
   folder: OperationFolder,
   target: Operation,
-  includesLeased = false,
+  rules: PlanRules,
 ): Promise<{ edit?: EditInfo }> {
   const info = editOf(target.header.work);
   if (info === null) return {};
   const edit = { verb: info.verb, bytes: info.bytes, isReverted: !info.isReverted };
   const inEffect = await editsInEffect(folder, target);
-  const recorded = includesLeased ? inEffect.map((one) => ({ ...one, formerLease: 0n })) : inEffect;
+  const recorded = withholdsLeased(rules)
+    ? inEffect
+    : inEffect.map((one) => ({ ...one, formerLease: 0n }));
   const [first] = recorded;
   if (first === undefined) return { edit };
   if (info.keys === undefined) {
@@ -159,13 +164,13 @@ async function* stepsOf(
   const cursor = pending?.end.cursor ?? progress.cursor;
   if (work.kind === 'bulk') {
     const after = cursor === null ? {} : { after: cursor as Buffer };
-    yield* bulkSteps(etcd, { ...work, ...after }, signal, access);
+    yield* bulkSteps(etcd, { ...work, ...after, rules: rulesOf(work) }, signal, access);
   } else if (work.kind === 'apply') {
     yield* stagedSteps(folder.importPath(id), { ...work, done: (cursor as number | null) ?? 0 });
   } else if (work.kind === 'import') {
     const path = folder.importPath(id);
     if (work.isNew === undefined) await convertLegacyImport(path, work.format, signal);
-    yield* importSteps(etcd, path, { ...work, cursor }, signal, access);
+    yield* importSteps(etcd, path, work, cursor, signal, access);
   } else {
     // The operation was dismissed while its undo started.
     throw failure('NotFound', keysMessage('operationUnknown'));

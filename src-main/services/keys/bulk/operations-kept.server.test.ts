@@ -20,7 +20,6 @@ const rename = (kind: 'copy' | 'move'): BulkAction => ({
   kind,
   from: Buffer.from('k/'),
   to: Buffer.from('k/new/'),
-  replace: true,
 });
 
 let server: TestMember;
@@ -49,7 +48,7 @@ async function killedAfter(transactions: number, action: BulkAction): Promise<Ke
       push: (item) => item.transactions === transactions && lost.dispose(),
       end: () => resolve(),
     };
-    void killed.run({ scope: SCOPE, action, revision }, sink);
+    void killed.run({ scope: SCOPE, action, rules: { overwrite: true }, revision }, sink);
   });
   bulk = new BulkOperations(etcd, folder);
   return (await list())[0] as KeyOperation;

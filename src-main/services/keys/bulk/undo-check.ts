@@ -1,34 +1,30 @@
 /** Counts the keys that an undo restores, deletes and skips. */
 
-import { MAX_BULK_SAMPLE, type UndoCheck } from '#contract/keys/bulk.ts';
-import { type BulkChange, type BulkStep, leaseOf, StepBatcher } from '../bulk-change.ts';
+import type { PlannedKey, PlanPreview } from '#contract/keys/plan.ts';
+import { type BulkChange, type BulkStep, leaseOf, StepBatcher, writeOf } from '../bulk-change.ts';
 import { blockedBy } from '../edit-undo.ts';
 import { KeyLookup } from '../key-lookup.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
-import { LeaseCheck, withoutEndedLeases, withoutExpiredValues } from './lease-check.ts';
+import { LeaseCheck, leaseAdapterOf } from './lease-check.ts';
 import type { OperationFile } from './operation-file.ts';
 import { overlapReads } from './overlap-reads.ts';
-import { SampleLimit } from './sample-limit.ts';
+import { PlanTally, type TallyOptions } from './plan-tally.ts';
 
-interface UndoCheckOptions {
+interface UndoCheckOptions extends TallyOptions {
   signal: AbortSignal;
   rejectsConflicts: boolean;
-  listsAll?: boolean | undefined;
-  includesLeased?: boolean | undefined;
 }
 
 /** Evaluates the conditions of the steps with reads. With `rejectsConflicts`, it throws instead of skipping a step. */
 export async function checkUndo(
   etcd: PlanEtcd,
   steps: AsyncIterable<BulkStep>,
-  uncertain: number,
-  { signal, rejectsConflicts, listsAll, includesLeased }: UndoCheckOptions,
-): Promise<UndoCheck> {
-  const check: UndoCheck = { restores: 0, deletes: 0, skipped: 0, uncertain, sample: [] };
+  { signal, rejectsConflicts, rules = {}, listsAll }: UndoCheckOptions,
+): Promise<PlanPreview> {
+  const tally = new PlanTally({ rules, listsAll });
   const lookup = new KeyLookup(etcd, { keysOnly: true });
-  const limit = new SampleLimit(MAX_BULK_SAMPLE, listsAll);
   const leases = new LeaseCheck(etcd);
-  const adaptLeases = includesLeased ? withoutEndedLeases : withoutExpiredValues;
+  const adaptLeases = leaseAdapterOf(rules);
   const read = async (batch: BulkStep[]) => {
     const keys = batch.flatMap(({ changes }) => changes.map(({ key }) => key));
     return { batch, found: await lookup.find(keys, 0, { signal }) };
@@ -44,23 +40,23 @@ export async function checkUndo(
         isSkipped ||= isModified || ended.has(leaseOf(change.put));
         if (isSkipped && rejectsConflicts) throw blockedBy(change.key);
       }
-      const isDeleted = isDeletion(step);
-      check[isSkipped ? 'skipped' : isDeleted ? 'deletes' : 'restores'] += 1;
-      if (isSkipped) continue;
-      const named = namesOf(step);
-      const bytes = named.key.length + (named.movedFrom?.key.length ?? 0);
-      if (limit.admits(check.sample.length, bytes)) check.sample.push(named);
+      const planned = plannedKeyOf(step);
+      if (isSkipped) tally.totals.skipped += 1;
+      else {
+        tally.count(planned.key, planned);
+        tally.list(planned);
+      }
     }
   }
-  return check;
+  return tally.report(true);
 }
 
 /** The undo of a move writes two keys, of which the last that gets a value stands for the step. */
-function namesOf({ changes }: BulkStep): UndoCheck['sample'][number] {
+function plannedKeyOf({ changes }: BulkStep): PlannedKey {
   const main = (changes.findLast(({ put }) => put !== null) ?? changes.at(-1)) as BulkChange;
   const other = changes.find((change) => change !== main);
-  const nameOf = ({ key, put }: BulkChange) => ({ key, isDeleted: put === null });
-  return { ...nameOf(main), ...(other && { movedFrom: nameOf(other) }) };
+  const plan = (change: BulkChange) => ({ key: change.key, verdict: writeOf(change) });
+  return { ...plan(main), movedFrom: other && plan(other) };
 }
 
 async function* batchesOf(steps: AsyncIterable<BulkStep>): AsyncGenerator<BulkStep[]> {

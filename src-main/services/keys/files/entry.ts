@@ -24,7 +24,8 @@ export interface FileEntry {
 export type ParsedEntry = FileEntry | ImportError;
 
 /** A reader yields one of these for everything in a file that is neither syntax nor a comment. */
-export type Parsed = ParsedEntry | { leftOut: string; isColumn?: boolean } | { warning: string };
+export type Parsed =
+  ParsedEntry | { leftOut: string; isColumn?: boolean } | { warning: string; isIncomplete?: true };
 
 /** How to decode a record whose fields do not identify its format. */
 export type RecordFormat = 'jsonl' | 'etcdctl' | 'consul';

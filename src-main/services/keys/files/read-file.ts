@@ -74,8 +74,10 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
     // Nothing is converted until the user has chosen a reading.
     for (const one of found.question ? [] : readAs(file, format)) {
       if ('leftOut' in one) notes.leaveOut(one.leftOut, one.isColumn);
-      else if ('warning' in one) notes.warnings.add(one.warning);
-      else if ('message' in one) addError(one);
+      else if ('warning' in one) {
+        notes.warnings.add(one.warning);
+        if (one.isIncomplete) found.isIncomplete = true;
+      } else if ('message' in one) addError(one);
       else {
         detector.add(one);
         notes.inspect(one);

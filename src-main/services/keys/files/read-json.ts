@@ -72,7 +72,7 @@ function* readWrapped(
     const [name = ''] = path;
     if (path.length === 2) yield* readRecordText(json, line, format);
     else if (isResponse && name === 'more') {
-      if (json === 'true') yield { warning: importsMessage('incomplete').text };
+      if (json === 'true') yield { warning: importsMessage('incomplete').text, isIncomplete: true };
     } else if (!isEmpty && !(isResponse && (name === 'header' || name === 'count')))
       yield leftOut('field', name);
   }

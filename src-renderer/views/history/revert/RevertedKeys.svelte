@@ -40,7 +40,7 @@ let error = $state.raw<unknown>(null);
 let opened = $state(-1);
 
 /** The outcome lists only the keys that had changed again. */
-const count = $derived(run.isOver ? (check.changedAgain ?? 0) : check.total);
+const count = $derived(run.isOver ? check.changedAgain : check.total);
 const openedKey = $derived(keyAt(opened));
 const values = new Latest(async () => {
   if (!openedKey?.summary) return undefined;
@@ -49,7 +49,7 @@ const values = new Latest(async () => {
     client.call('keys.get', {
       clusterId,
       key,
-      revision: untrack(() => check.checkedAt),
+      revision: untrack(() => check.revision),
     }),
     client.call('history.values', { clusterId, key, revision: reverted }),
   ]);
@@ -79,7 +79,7 @@ async function read(from: number, to: number): Promise<void> {
   range = { from, to };
   if (isReading) return;
   isReading = true;
-  const preview = { clusterId, revision, checkedAt: check.checkedAt, digest: check.digest };
+  const preview = { clusterId, revision, checkedAt: check.revision, digest: check.digest };
   try {
     for (let page = findMissingPage(); page !== undefined; page = findMissingPage()) {
       const input = {

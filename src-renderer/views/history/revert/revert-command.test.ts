@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
 import { utf8Encode } from '#common/escapes.ts';
-import { type RevertChoices, revertCommand } from './revert-command.ts';
+import type { PlanRules } from '#contract/keys/plan.ts';
+import { revertCommand } from './revert-command.ts';
 import type { RevisionTarget } from './revert-run.svelte.ts';
 
 const WHERE = { cluster: { id: 'r1', kind: 'remote', name: 'prod' }, dataDir: null } as const;
 const FILTER = { prefix: new Uint8Array(), isKey: false, onlyDeletions: false };
-const DEFAULTS: RevertChoices = { includesLeased: false, skipsForbidden: false, overwrites: [] };
 
 function commandOf(
   revisions: number[],
   more: Partial<RevisionTarget> = {},
-  choices = DEFAULTS,
+  rules: PlanRules = {},
 ): string | null | undefined {
   const selection = revisions.map((revision) => ({ revision, keys: [] }));
   const target = {
@@ -19,7 +19,7 @@ function commandOf(
     filter: FILTER,
     selection,
   } as const;
-  return revertCommand(WHERE, { ...target, ...more }, choices)?.('bash');
+  return revertCommand(WHERE, { ...target, ...more }, rules)?.('bash');
 }
 
 it('joins only consecutive revisions, and none among net changes', () => {
@@ -33,7 +33,7 @@ it('has the filter and the choices of the dialog', () => {
   const filter = { ...FILTER, prefix: utf8Encode('/a/'), onlyDeletions: true };
   const overwrites = [Uint8Array.of(0x2f, 0xff)];
   expect(
-    commandOf([5], { filter }, { includesLeased: true, skipsForbidden: true, overwrites }),
+    commandOf([5], { filter }, { includesLeased: true, skipsUnwritable: true, except: overwrites }),
   ).toBe(
     "raftdeck keys revert --cluster prod --escapes --prefix /a/ --deleted --include-leased --skip-forbidden --overwrite '/\\xff' 5",
   );

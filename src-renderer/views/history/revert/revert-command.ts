@@ -1,22 +1,18 @@
 /** Generates the `raftdeck keys revert` command that does the same as the dialog. */
-import { MAX_COMMAND_KEYS } from '#contract/keys/bulk-limits.ts';
-import type { ShellText } from '#lib/code/command.ts';
-import { type CommandTarget, keysCommand } from '#lib/code/raftdeck.ts';
-import type { RevisionTarget } from './revert-run.svelte.ts';
 
-export interface RevertChoices {
-  includesLeased: boolean;
-  /** The role leaves out keys, which the user may either not read or not write. */
-  skipsForbidden: boolean;
-  overwrites: readonly Uint8Array[];
-}
+import { MAX_COMMAND_KEYS } from '#contract/keys/bulk-limits.ts';
+import type { PlanRules } from '#contract/keys/plan.ts';
+import type { ShellText } from '#lib/code/command.ts';
+import { type CommandTarget, keysCommand, ruleWords } from '#lib/code/raftdeck.ts';
+import type { RevisionTarget } from './revert-run.svelte.ts';
 
 /** Returns null if no command is exactly equivalent. The command cannot limit a revision to a single key. */
 export function revertCommand(
   where: CommandTarget,
   { filter, keys, revision, selection, isNet }: RevisionTarget,
-  { includesLeased, skipsForbidden, overwrites }: RevertChoices,
+  rules: PlanRules,
 ): ShellText | null {
+  const { except: overwrites = [] } = rules;
   if (filter.isKey || keys !== undefined) return null;
   const revisions = (selection?.map((one) => one.revision) ?? [revision]).sort((a, b) => a - b);
   // Among net changes, only a revision that is named individually is certain to be read exactly.
@@ -25,8 +21,7 @@ export function revertCommand(
   const options = [
     ...(filter.prefix.length > 0 ? ['--prefix', filter.prefix] : []),
     ...(filter.onlyDeletions ? ['--deleted'] : []),
-    ...(includesLeased ? ['--include-leased'] : []),
-    ...(skipsForbidden ? ['--skip-forbidden'] : []),
+    ...ruleWords(rules),
     ...overwrites.flatMap((key) => ['--overwrite', key]),
   ];
   return keysCommand(where, 'revert', options, words);

@@ -1,6 +1,7 @@
 import { flushSync } from 'svelte';
 import { expect, test } from 'vitest';
 import type { RevertCheck, RevertedKey } from '#contract/history/history.ts';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import { renderInApp, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import { bytesOf } from '../folders.ts';
@@ -13,7 +14,7 @@ test('shows "Reading" until the first transaction is written', async () => {
   const props = { client: fake.client, cluster: summary(), target, onclose: () => {} };
   const dialog = renderInApp(RevertDialog, props);
   const preview = fake.lastStream('history.revertCheck');
-  preview.push({ restores: 1, deletes: 0, uncertain: 0, sample: [], isDone: true } as never);
+  preview.push({ ...NO_COUNTS, writes: 1, sample: [], isDone: true } as never);
   preview.end(null);
   await dialog.click('revert-run');
   const form = await dialog.find('revert-form');
@@ -51,7 +52,7 @@ function previewed(
   const props = { client: fake.client, cluster: summary(), target, onclose: () => {} };
   const dialog = renderInApp(RevertDialog, props);
   const preview = fake.lastStream('history.revertCheck');
-  const check = { restores: 0, deletes: 0, uncertain: 0, sample: [], checkedAt: 9, digest: 'd' };
+  const check = { ...NO_COUNTS, sample: [], revision: 9, digest: 'd' };
   preview.push({ ...check, isDone: true, ...totals } as never);
   preview.end(null);
   return { fake, dialog };
@@ -68,7 +69,7 @@ test('overwrites a key that has changed again as it was previewed, and marks the
   expect((await dialog.find('revert-run')).textContent).toContain('Restore 1 key');
   await dialog.click('revert-run');
   const run = fake.lastStream('history.revert');
-  expect(run.input).toMatchObject({ checkedAt: 9, overwrites: [bytesOf('/pg/config')] });
+  expect(run.input).toMatchObject({ checkedAt: 9, rules: { except: [bytesOf('/pg/config')] } });
   run.push({ id: 'b1', changed: 1, conflicts: 0, conflictSample: [], ended: 'done' } as never);
   run.end(null);
   flushSync();
@@ -83,15 +84,17 @@ test('overwrites a key that has changed again as it was previewed, and marks the
 
 test('explains keys that the role may not write in one message, and runs only without them', async () => {
   const denial = { error: { code: 'PermissionDenied', message: 'denied' } } as never;
-  const { dialog } = previewed({ total: 3, restores: 3, unwritable: 1, denial });
-  expect((await dialog.find('revert-role')).textContent).toMatch(/may not write 1 .*administrator/);
+  const { dialog } = previewed({ total: 3, writes: 3, unwritable: 1, denial });
+  expect((await dialog.find('plan-unwritable')).textContent).toMatch(
+    /may not write 1 .*administrator/,
+  );
   expect(dialog.view.querySelector('[data-testid=revert-error]')).toBeNull();
   expect((await dialog.find('revert-run')).matches('[disabled], [aria-disabled=true]')).toBe(true);
   await dialog.find('revert-unwritable');
 });
 
 test('writes nothing until the user accepts that earlier changes are not listed', async () => {
-  const { dialog } = previewed({ total: 1, restores: 1 }, [], 1);
+  const { dialog } = previewed({ total: 1, writes: 1 }, [], 1);
   const isDisabled = async () =>
     (await dialog.find('revert-run')).matches('[disabled], [aria-disabled=true]');
   expect((await dialog.find('revert-unlisted')).textContent).toContain('middle of an accident');
@@ -101,9 +104,7 @@ test('writes nothing until the user accepts that earlier changes are not listed'
 });
 
 test('warns if later deletions were not checked, and still offers the revert', async () => {
-  const { dialog } = previewed({ total: 2, restores: 2, unchecked: 2 });
-  expect((await dialog.find('revert-unchecked')).textContent).toContain(
-    '2 keys were deleted again',
-  );
+  const { dialog } = previewed({ total: 2, writes: 2, unchecked: 2 });
+  expect((await dialog.find('plan-unchecked')).textContent).toContain('2 keys were deleted again');
   expect((await dialog.find('revert-run')).textContent).toContain('Restore 2 keys');
 });

@@ -1,20 +1,17 @@
-import { SvelteMap } from 'svelte/reactivity';
 import type { ContractClient } from '#api/client.ts';
 import type { ContractCallError } from '#api/errors.ts';
 import { CallCheckedRun } from '#components/operations/call-checked-run.ts';
-import {
-  type ChangeCheck,
-  ChangeRun,
-  type Handlers,
-} from '#components/operations/change-run.svelte.ts';
+import { ChangeRun, type Handlers } from '#components/operations/change-run.svelte.ts';
 import type {
   HistoryFilter,
   RevertCheck,
   RevertedKey,
   SelectedRevision,
 } from '#contract/history/history.ts';
-import type { BulkProgress, UndoCheck } from '#contract/keys/bulk.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
+import type { PlanPreview } from '#contract/keys/plan.ts';
+import { equalBytes } from '#lib/bytes.ts';
 
 export interface RevisionTarget {
   /** The newest revision. */
@@ -39,29 +36,15 @@ export interface RevisionTarget {
 export type RevertTarget = RevisionTarget | { operation: KeyOperation; title: string };
 
 /** Reverts revisions from the server's history. */
-export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
-  includesLeased = $state(false);
-  skipsUnwritable = $state(false);
+export class RevertRun extends ChangeRun<RevertCheck> {
   /** The user has confirmed that the selection is meant to leave out the unlisted changes of its keys. */
   acceptsUnlisted = $state(false);
-  skipsTerminating: true | undefined;
   protected override readonly writeAction = 'history.revert';
   readonly #target: RevisionTarget;
-  readonly #overwrites = new SvelteMap<string, HistoryFilter['prefix']>();
 
   constructor(client: ContractClient, clusterId: string, target: RevisionTarget) {
     super(client, clusterId);
     this.#target = target;
-  }
-
-  includeLeased(isOn: boolean): void {
-    this.includesLeased = isOn;
-    this.startCheck();
-  }
-
-  skipUnwritable(isOn: boolean): void {
-    this.skipsUnwritable = isOn;
-    this.startCheck();
   }
 
   /** The number of selected changes whose previous value may be from the middle of the accident. */
@@ -69,23 +52,19 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
     return (this.#target.hidingCount ?? 0) + (this.check?.intermediate?.count ?? 0);
   }
 
-  get overwrittenKeys(): HistoryFilter['prefix'][] {
-    return [...this.#overwrites.values()];
-  }
-
   overwrites({ key }: RevertedKey): boolean {
-    return this.#overwrites.has(key.join());
+    return this.rules.except?.some((other) => equalBytes(other, key)) ?? false;
   }
 
   /** Updates the totals without a new preview, so that the write is conditional on the value that the user has seen. */
-  choose({ key, ifOverwritten, losesLease }: RevertedKey, overwrites: boolean): void {
-    const { check } = this;
-    if (check === null || overwrites === this.#overwrites.has(key.join())) return;
-    if (overwrites) this.#overwrites.set(key.join(), new Uint8Array(key));
-    else this.#overwrites.delete(key.join());
+  choose(reverted: RevertedKey, overwrites: boolean): void {
+    const [{ check, rules }, { key, ifOverwritten, losesLease }] = [this, reverted];
+    if (check === null || overwrites === this.overwrites(reverted)) return;
+    const others = rules.except?.filter((other) => !equalBytes(other, key)) ?? [];
+    this.rules = { ...rules, except: overwrites ? [...others, new Uint8Array(key)] : others };
     const step = overwrites ? 1 : -1;
-    const total = ifOverwritten === 'delete' ? 'deletes' : 'restores';
-    const permanent = (check.permanent ?? 0) + (losesLease ? step : 0);
+    const total = ifOverwritten === 'delete' ? 'deletes' : 'writes';
+    const permanent = check.permanent + (losesLease ? step : 0);
     this.check = {
       ...check,
       [total]: check[total] + step,
@@ -100,20 +79,16 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   }
 
   get #hasUnwritable(): boolean {
-    return Boolean(this.check?.unwritable) && !this.skipsUnwritable;
+    return Boolean(this.check?.unwritable) && !this.rules.skipsUnwritable;
   }
 
-  protected get writes(): number {
+  override get writes(): number {
     const isUnconfirmed = this.hidingCount > 0 && !this.acceptsUnlisted;
-    return this.#hasUnwritable || isUnconfirmed ? 0 : keysWritten(this.check);
+    return this.#hasUnwritable || isUnconfirmed ? 0 : super.writes;
   }
 
-  protected openCheck({ onItems, onEnd }: Handlers<ChangeCheck & RevertCheck>): void {
-    this.task.run(this.client, 'history.revertCheck', this.#input, {
-      onItems: (checks) =>
-        onItems(checks.map((check) => ({ ...check, revision: check.checkedAt }))),
-      onEnd,
-    });
+  protected openCheck(handlers: Handlers<RevertCheck>): void {
+    this.task.run(this.client, 'history.revertCheck', this.#input, handlers);
   }
 
   protected openRun(checkedAt: number, handlers: Handlers<BulkProgress>): void {
@@ -122,16 +97,13 @@ export class RevertRun extends ChangeRun<ChangeCheck & RevertCheck> {
   }
 
   get #input() {
-    const { clusterId, includesLeased, skipsUnwritable, skipsTerminating } = this;
     const { revision, filter, keys, selection } = this.#target;
-    const rules = { includesLeased, skipsUnwritable, skipsTerminating };
-    const overwrites = this.overwrittenKeys;
-    return { clusterId, revision, filter, keys, selection, overwrites, ...rules };
+    return { clusterId: this.clusterId, revision, filter, keys, selection, rules: this.rules };
   }
 }
 
 /** Undoes an operation from its journal. */
-export class UndoRun extends CallCheckedRun<UndoCheck> {
+export class UndoRun extends CallCheckedRun<PlanPreview> {
   protected override readonly writeAction = 'keys.bulkUndo';
   readonly #operation: KeyOperation;
 
@@ -144,11 +116,7 @@ export class UndoRun extends CallCheckedRun<UndoCheck> {
     return this.#operation.writesPerKey;
   }
 
-  protected get writes(): number {
-    return keysWritten(this.check) * this.writesPerKey;
-  }
-
-  protected readPreview(signal: AbortSignal): Promise<UndoCheck> {
+  protected readPreview(signal: AbortSignal): Promise<PlanPreview> {
     return this.client.call('keys.undoCheck', this.#input, { signal });
   }
 
@@ -160,8 +128,4 @@ export class UndoRun extends CallCheckedRun<UndoCheck> {
   get #input() {
     return { clusterId: this.clusterId, id: this.#operation.id, ifExpensive: 'skip' } as const;
   }
-}
-
-function keysWritten(check: UndoCheck | null): number {
-  return check === null ? 0 : check.restores + check.deletes + check.uncertain;
 }

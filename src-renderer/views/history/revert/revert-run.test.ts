@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RevertCheck } from '#contract/history/history.ts';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { filterOf, queryOf } from '../query.ts';
 import { RevertRun } from './revert-run.svelte.ts';
@@ -11,9 +12,9 @@ function previewUpTo(checked: number) {
     filter: filterOf(queryOf({})),
     verb: 'revert',
   });
-  const counts = { restores: checked, deletes: 0, skipped: 0, same: 0, leased: 0, uncertain: 0 };
+  const counts = { ...NO_COUNTS, writes: checked };
   const progress = { scanned: checked, total: 400, isDone: checked === 400 };
-  const check: RevertCheck = { ...counts, ...progress, sample: [], checkedAt: 3, digest: '' };
+  const check: RevertCheck = { ...counts, ...progress, sample: [], revision: 3, digest: '' };
   run.startCheck();
   const preview = fake.lastStream('history.revertCheck');
   preview.push(check);

@@ -1,4 +1,5 @@
 /** Selects rows in the view, and checks which revisions reach the preview or the export. */
+
 import { type Component, flushSync } from 'svelte';
 import { describe, expect, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
@@ -9,6 +10,7 @@ import type {
   HistoryFilter,
   SelectedRevision,
 } from '#contract/history/history.ts';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { fakeApp, renderInApp, settled, until } from '#testing/app.ts';
@@ -129,7 +131,7 @@ test('the list continues before the restored changes if it could not read them a
   await page.selectAll();
   expect(await page.revert()).toEqual(range(102, 301));
   const preview = page.fake.lastStream('history.revertCheck');
-  preview.push({ restores: 200, deletes: 0, uncertain: 0, sample: [], isDone: true } as never);
+  preview.push({ ...NO_COUNTS, writes: 200, sample: [], isDone: true } as never);
   preview.end(null);
   await page.click('revert-run');
   page.fake.lastStream('history.revert').push({ id: 'b1', changed: 0, conflicts: 0 } as never);

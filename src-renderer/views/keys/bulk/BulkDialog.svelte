@@ -9,13 +9,14 @@ import { keysBulkMessages } from '#components/operations/bulk-messages.ts';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
 import ExpiredKeysNotice from '#components/operations/ExpiredKeysNotice.svelte';
 import JoinNotice from '#components/operations/JoinNotice.svelte';
+import PlanKeys from '#components/operations/PlanKeys.svelte';
+import PlanNotices from '#components/operations/PlanNotices.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { type CommandTarget, changeCommand, fitsCommand } from '#lib/code/raftdeck.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatInteger, formatTtl } from '#lib/format.ts';
 import ExpiryFields from '../ExpiryFields.svelte';
 import { isEveryKey, listedText } from '../list/listed.ts';
-import BulkCheckTable from './BulkCheckTable.svelte';
 import type { BulkModel } from './bulk-model.svelte.ts';
 
 interface Props {
@@ -30,7 +31,7 @@ const { model, commandTarget, onclose, warning }: Props = $props();
 const app = useApp();
 const w = useMessages(keysBulkMessages);
 
-const { phase, check, isOver, isWriting } = $derived(model);
+const { phase, check, preview, isOver, isWriting } = $derived(model);
 /** A single key is deleted here only if its row is not loaded. */
 const only = $derived(
   model.scope.kind === 'keys' && model.scope.keys.length === 1 ? model.scope.keys[0] : undefined,
@@ -72,14 +73,13 @@ const progressText = $derived(
       }),
 );
 const time = $derived(model.ttlSeconds ? formatTtl(model.ttlSeconds, app.i18n.language) : null);
-const runLabel = $derived.by(() => {
-  const n = check?.changes ?? 0;
-  if (model.kind === 'delete') return w('runDelete', { n });
-  if (model.kind === 'copy') return w('runCopy', { n });
-  if (model.kind === 'move') return w('runMove', { n });
-  if (time !== null) return w('runExpire', { n, time });
-  return w(model.isExpiry ? 'runAttach' : 'runLease', { n });
+const outcome = $derived.by(() => {
+  if (model.kind !== 'lease')
+    return ({ delete: 'Delete', copy: 'Copy', move: 'Move' } as const)[model.kind];
+  if (time !== null) return 'Expire';
+  return model.isExpiry ? 'Attach' : 'Lease';
 });
+const changed = $derived({ n: model.writes / model.writesPerKey, time: time ?? '' });
 /** Whether the user has edited the target name. Validation errors are hidden until then. */
 let isNamed = $state(false);
 /** The TTL field shows its own error. */
@@ -101,7 +101,7 @@ $effect(() => {
 </script>
 
 <ChangeDialog
-  command={phase === 'checked' && hasCommand ? changeCommand(commandTarget, model.scope, model.action) : null}
+  command={phase === 'checked' && hasCommand ? changeCommand(commandTarget, model.scope, model.action, model.rules) : null}
   run={model}
   name="bulk"
   {title}
@@ -139,17 +139,10 @@ $effect(() => {
         />
       </div>
       <Checkbox
-        bind:checked={model.replace}
+        checked={model.rules.overwrite === true}
         testid="bulk-replace"
-        onchange={() => model.edited()}
+        onchange={(overwrite) => model.editRules({ overwrite })}
       >{w('replace')}</Checkbox>
-      {#if model.kind === 'copy'}
-        <Checkbox
-          bind:checked={model.includesLeased}
-          testid="bulk-include-leased"
-          onchange={() => model.edited()}
-        >{w('includeLeased')}</Checkbox>
-      {/if}
     {:else if model.kind === 'lease'}
       <div data-autofocus>
         <ExpiryFields
@@ -166,17 +159,12 @@ $effect(() => {
       </div>
     {/if}
   {/if}
-  {#if phase === 'checked' && check !== null}
-    {#if 'to' in model.action}
-      <JoinNotice join={model.action} results={check.sample.map(({ key, target }) => target ?? key)} />
-    {/if}
-    <BulkCheckTable
-      {check}
-      kind={model.kind}
-      includesLeased={model.includesLeased}
-      getsLease={model.isExpiry}
-      ttl={time}
-    />
+  {#if preview !== null && !isOver && !isWriting}
+    {#if 'to' in model.action}<JoinNotice join={model.action} results={preview.sample.map(({ key }) => key)} />{/if}
+    <p class="med" data-testid="bulk-does">{changed.n + preview.kept + preview.skipped + preview.leased === 0 ? w('nothing') : w(`will${outcome}`, changed)}</p>
+    <PlanNotices run={model} kind={model.kind} />
+    <PlanKeys sample={preview.sample} total={changed.n + preview.kept} hasVerdicts={'to' in model.action} />
+    {#if changed.n > 0}<p class="sm dim">{w(model.isExpiry ? 'undoUntilExpiry' : 'undoText')}</p>{/if}
   {/if}
   {#if model.isExpiry && phase === 'ended' && model.progress?.changed}
     <Notice tone="warn" testid="bulk-expiring">{time === null ? w('expiringWithLease') : w('expiring', { time })}</Notice>
@@ -190,7 +178,7 @@ $effect(() => {
         disabled={!model.canRun}
         testid="bulk-run"
         onclick={confirm}
-      >{runLabel}</Button>
+      >{w(`run${outcome}`, changed)}</Button>
     {:else}
       <Button
         variant="primary"

@@ -50,19 +50,20 @@ const nameStart = untrack(() => {
 const isDetaching = $derived(
   kind === 'lease' && change.ttl.trim() === '' && change.lease.trim() === '',
 );
+const hasConsent = $derived(change.rules.includesLeased === true);
 const needsConsent = $derived(
-  kind === 'copy' && Boolean(lease || change.includesLeased || obstacle === 'leased'),
+  kind === 'copy' && Boolean(lease || hasConsent || obstacle === 'leased'),
 );
 const isValid = $derived(
   change.problem === null &&
-    (!needsConsent || change.includesLeased) &&
+    (!needsConsent || hasConsent) &&
     (kind === 'lease' ? !isDetaching : change.to !== ''),
 );
 const submitLabel = $derived(w(change.lease === '' ? `submit_${kind}` : 'attach'));
 /** `raftdeck keys lease` grants no lease. */
 const command = $derived(
   (isValid || (isDetaching && lease)) && change.ttlSeconds === undefined
-    ? changeCommand(commandTarget, change.scope, change.action)
+    ? changeCommand(commandTarget, change.scope, change.action, change.rules)
     : null,
 );
 const clock = $derived(
@@ -137,7 +138,7 @@ function submit(event?: SubmitEvent): void {
         <p class="sm" data-testid="one-key-expiry">{w('expiresIn', { time: formatTtl(secondsLeft, app.i18n.language) })}</p>
       {/if}
       {#if needsConsent}
-        <Checkbox bind:checked={change.includesLeased} testid="one-key-leased" onchange={() => change.edited()}>{w('leased_copy')}</Checkbox>
+        <Checkbox checked={hasConsent} testid="one-key-leased" onchange={(includesLeased) => change.editRules({ includesLeased })}>{w('leased_copy')}</Checkbox>
       {:else if lease}
         <p class="sm dim" data-testid="one-key-leased">{w(`leased_${kind}`)}</p>
       {/if}

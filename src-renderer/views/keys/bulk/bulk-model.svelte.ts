@@ -1,7 +1,8 @@
 import type { ContractClient, StreamHandlers } from '#api/client.ts';
 import type { KeyOrPrefix } from '#common/users/spans.ts';
 import { ChangeRun } from '#components/operations/change-run.svelte.ts';
-import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
+import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
+import type { PlanPreview, PlanRules } from '#contract/keys/plan.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import type { LeaseChoice } from '#contract/leases/leases.ts';
 import { typedBytes } from '#lib/bytes.ts';
@@ -14,7 +15,7 @@ export type BulkKind = BulkAction['kind'];
 const SAMPLE_KEYS = 200;
 
 /** The form and the progress of a bulk delete, copy, move or lease change. */
-export class BulkModel extends ChangeRun<BulkCheck> {
+export class BulkModel extends ChangeRun<PlanPreview> {
   readonly scope: BulkScope;
   readonly kind: BulkKind;
   /** See SelectedMatches. */
@@ -22,8 +23,6 @@ export class BulkModel extends ChangeRun<BulkCheck> {
   readonly #matchedAt: number | undefined;
   from = $state('');
   to = $state('');
-  replace = $state(false);
-  includesLeased = $state(false);
   lease = $state('');
   /** The TTL of a new lease, as typed. */
   ttl = $state('');
@@ -84,15 +83,18 @@ export class BulkModel extends ChangeRun<BulkCheck> {
       const typed = this.lease.trim();
       return { kind, lease: typed === '' ? null : (parseLeaseId(typed) ?? typed) };
     }
-    const [from, to] = [typedBytes(this.from), typedBytes(this.to)];
-    const renaming = { from, to, replace: this.replace };
-    if (kind === 'copy' && this.includesLeased) return { kind, ...renaming, includesLeased: true };
-    return { kind, ...renaming };
+    return { kind, from: typedBytes(this.from), to: typedBytes(this.to) };
   }
 
   /** Returns a sample of leases to choose from. */
   readLeases(): Promise<{ leases: LeaseChoice[] }> {
     return this.client.call('leases.choices', { clusterId: this.clusterId, acceptsReadable: true });
+  }
+
+  /** Changes a rule of the form, which the user then previews. */
+  editRules(rules: PlanRules): void {
+    this.rules = { ...this.rules, ...rules };
+    this.edited();
   }
 
   override startCheck(): void {
@@ -103,29 +105,16 @@ export class BulkModel extends ChangeRun<BulkCheck> {
     return this.kind === 'move' ? 2 : 1;
   }
 
-  protected get writes(): number {
-    return (this.check?.changes ?? 0) * this.writesPerKey;
-  }
-
   protected openCheck(handlers: StreamHandlers<'keys.bulkCheck'>): void {
-    const { clusterId, scope, action } = this;
-    this.task.run(
-      this.client,
-      'keys.bulkCheck',
-      {
-        clusterId,
-        scope,
-        action,
-        sampleSize: SAMPLE_KEYS,
-        matchedAt: this.#matchedAt,
-      },
-      handlers,
-    );
+    const { clusterId, scope, action, rules } = this;
+    const options = { sampleSize: SAMPLE_KEYS, matchedAt: this.#matchedAt };
+    const input = { clusterId, scope, action, rules, ...options };
+    this.task.run(this.client, 'keys.bulkCheck', input, handlers);
   }
 
   protected openRun(revision: number, handlers: StreamHandlers<'keys.bulkRun'>): void {
-    const { clusterId, scope, action } = this;
-    const input = { clusterId, scope, action, revision, stays: true };
+    const { clusterId, scope, action, rules } = this;
+    const input = { clusterId, scope, action, rules, revision, stays: true };
     this.task.run(this.client, 'keys.bulkRun', input, handlers);
   }
 }

@@ -1,20 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
-import type { BulkCheck, BulkProgress } from '#contract/keys/bulk.ts';
+import type { BulkProgress } from '#contract/keys/bulk.ts';
+import type { PlanPreview } from '#contract/keys/plan.ts';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import { commonFolder } from '#lib/common-folder.ts';
 import { FakeClient } from '#testing/fake-client.ts';
 import { type BulkKind, BulkModel } from './bulk-model.svelte.ts';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
-const CHECK: BulkCheck = {
+const CHECK: PlanPreview = {
+  ...NO_COUNTS,
   scanned: 10,
   total: 10,
   revision: 7,
-  changes: 10,
-  replaces: 0,
-  occupied: 0,
-  same: 0,
-  onLease: 0,
+  writes: 10,
   sample: [],
   isDone: true,
 };
@@ -103,14 +102,13 @@ describe('a bulk operation', () => {
     model.to = '/b/';
     model.startCheck();
     checked(fake);
-    model.replace = true;
-    model.edited();
+    model.editRules({ overwrite: true });
     expect([model.phase, model.check]).toEqual(['form', null]);
     model.run();
     expect(asked()).toEqual(['keys.bulkCheck']);
     model.startCheck();
-    const action = { kind: 'move', from: bytes('/a/'), to: bytes('/b/'), replace: true };
-    expect(fake.streams[1]?.input).toMatchObject({ action });
+    const action = { kind: 'move', from: bytes('/a/'), to: bytes('/b/') };
+    expect(fake.streams[1]?.input).toMatchObject({ action, rules: { overwrite: true } });
     model.cancel();
     expect([model.phase, fake.streams[1]?.closed]).toEqual(['form', true]);
   });

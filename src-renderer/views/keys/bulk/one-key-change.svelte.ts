@@ -44,7 +44,7 @@ export class OneKeyChange extends BulkModel {
     if (phase !== 'checked' || check === null) return this.#skipped;
     if (this.denial !== null) return check.forbidden && this.kind !== 'lease' ? 'forbidden' : null;
     if (check.replaces > 0) return 'exists';
-    if (check.changes > 0) return null;
+    if (check.writes > 0) return null;
     if (check.leased) return 'leased';
     return check.missing ? 'missing' : 'same';
   }
@@ -58,14 +58,14 @@ export class OneKeyChange extends BulkModel {
 
   override edited(): void {
     if (this.isWriting || this.isOver) return;
-    this.replace = false;
+    this.rules = { ...this.rules, overwrite: false };
     this.#skipped = null;
     super.edited();
   }
 
   protected override checked(): void {
-    if (this.check?.occupied && !this.replace) {
-      this.replace = true;
+    if (this.check?.kept && !this.rules.overwrite) {
+      this.rules = { ...this.rules, overwrite: true };
       this.startCheck();
     } else if (this.obstacle === null) this.run();
   }

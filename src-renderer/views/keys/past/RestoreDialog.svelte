@@ -1,5 +1,6 @@
 <script lang="ts">
 import { storePrefixOf } from '#common/kubernetes/store.ts';
+import { planNoticeMessages } from '#common/plans/messages.ts';
 import { isSensitive } from '#common/values/sensitive.ts';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
@@ -36,6 +37,7 @@ interface Props {
 const { plan, clientSettings, ondone, onclose }: Props = $props();
 const app = useApp();
 const kubernetesText = useMessages(kubernetesMessages);
+const noticeText = useMessages(planNoticeMessages);
 const w = useMessages(keysPastMessages);
 
 const { version, old } = $derived(plan);
@@ -87,9 +89,9 @@ async function run(over: 'first' | 'newest'): Promise<void> {
     <p data-testid="past-same">{w('restoreSame')}</p>
   {:else}
     {#if newest === null}<p>{w('restoreNew')}</p>{/if}
-    {#if mark.value === 'unknown'}<Notice tone="warn">{kubernetesText('maybeTerminating', { n: 1 })}</Notice>{/if}
+    {#if mark.value === 'unknown'}<Notice tone="warn">{noticeText('maybeTerminating', { n: 1 })}</Notice>{/if}
     {#if plan.written?.needsConsent}
-      <Checkbox checked={plan.includesLeased} testid="past-leased" onchange={(isOn) => (plan.includesLeased = isOn)}>
+      <Checkbox checked={plan.rules.includesLeased === true} testid="past-leased" onchange={(includesLeased) => (plan.rules = { includesLeased })}>
         {w(lease === null ? 'withoutLease' : 'onOtherLease')}
       </Checkbox>
     {:else if lease !== null && lease !== newest?.lease}

@@ -76,7 +76,7 @@ describe('restoring a past value', () => {
     await plan.version.read();
     await expect.poll(() => plan.written).toBeDefined();
     expect(plan.canRun).toBe(!needsConsent);
-    plan.includesLeased = needsConsent;
+    plan.rules = { includesLeased: needsConsent };
     await plan.run();
     expect(leases).toEqual([lease]);
   });

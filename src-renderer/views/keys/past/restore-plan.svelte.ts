@@ -1,6 +1,8 @@
 import { Call } from '#api/call.svelte.ts';
 import { ContractCallError, type ContractClient } from '#api/client.ts';
 import { type WrittenLease, writtenLease } from '#common/leases/written-lease.ts';
+import { decide } from '#common/plans/verdict.ts';
+import type { PlanRules } from '#contract/keys/plan.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { equalBytes } from '#lib/bytes.ts';
 import { ReplacedVersion } from '../replaced-version.svelte.ts';
@@ -15,7 +17,7 @@ export class RestorePlan {
   undoId: string | undefined;
   /** The version that the restore has replaced. */
   replaced: KeyDetail | null = null;
-  includesLeased = $state(false);
+  rules = $state.raw<PlanRules>({});
   /** The lease of the past value if it still lives, and undefined until that is known. */
   #liveLease = $state<string | null>();
 
@@ -44,7 +46,12 @@ export class RestorePlan {
 
   #leaseOver(current: KeyDetail | null): WrittenLease<string | null> {
     const [liveLease, currentLease] = [this.#liveLease ?? null, current?.lease ?? null];
-    return writtenLease({ hadLease: this.old.lease !== null, liveLease, currentLease });
+    const formerLease = this.old.lease;
+    return writtenLease({ hadLease: formerLease !== null, liveLease, formerLease, currentLease });
+  }
+
+  #isWithheld({ needsConsent }: WrittenLease<string | null>): boolean {
+    return decide({ write: 'add', needsConsent }, this.rules) === 'leased';
   }
 
   get isSame(): boolean {
@@ -54,7 +61,7 @@ export class RestorePlan {
 
   get canRun(): boolean {
     const { written } = this;
-    return written !== undefined && !this.isSame && (!written.needsConsent || this.includesLeased);
+    return written !== undefined && !this.isSame && !this.#isWithheld(written);
   }
 
   /** Writes the past value over the version that was shown first or over the newest, and returns whether it did. */
@@ -63,9 +70,10 @@ export class RestorePlan {
     const { version } = this;
     const { client, clusterId, key } = version;
     const put = async (current: KeyDetail | null) => {
-      const { lease, needsConsent } = this.#leaseOver(current);
+      const written = this.#leaseOver(current);
+      const { lease } = written;
       // The key may have changed again since the click.
-      if (needsConsent && !this.includesLeased)
+      if (this.#isWithheld(written))
         throw new ContractCallError('Conflict', 'the lease has changed');
       const expected = {
         lease: lease === (current?.lease ?? null) ? undefined : lease,

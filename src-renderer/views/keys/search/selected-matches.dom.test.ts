@@ -75,8 +75,13 @@ test.each(['delete', 'move', 'copy', 'lease'] as const)(
     const { served, view, name, begin, find, click } = await searched(5);
     served.put(name(1), 'live');
     const run = await begin(kind);
-    expect((await find('bulk-left')).textContent).toContain('1 key: written since the search');
-    expect([run.check?.changes, view.querySelector('[data-testid=bulk-more]')]).toEqual([4, null]);
+    expect((await find('plan-outdated')).textContent).toContain(
+      '1 key that was written since the search',
+    );
+    expect([run.writes / run.writesPerKey, view.querySelector('[data-testid=bulk-more]')]).toEqual([
+      4,
+      null,
+    ]);
     served.put(name(2), 'live');
     await click('bulk-run');
     await expect.poll(() => run.phase).toBe('ended');
@@ -96,13 +101,13 @@ test('a selected key that a repeated search no longer finds is skipped', async (
   served.put(name(1), 'live');
   await model.reload();
   expect(browser.results.scan.hits).toHaveLength(2);
-  expect((await begin('delete')).check).toMatchObject({ changes: 2, outdated: 1 });
+  expect((await begin('delete')).check).toMatchObject({ deletes: 2, skipped: 1 });
 });
 
 test('a write does not exclude a key whose name matches', async () => {
   const { served, name, begin } = await searched(3, { text: 'id 0', inValues: false });
   served.put(name(1), 'live');
-  expect((await begin('delete')).check?.changes).toBe(4);
+  expect((await begin('delete')).check?.deletes).toBe(4);
 });
 
 test('a search with wildcards offers the regular expression, which finds the keys', async () => {

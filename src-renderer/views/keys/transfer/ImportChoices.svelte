@@ -3,7 +3,6 @@ import { localize } from '#api/client.ts';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import FormRow from '#components/controls/FormRow.svelte';
 import Select from '#components/controls/Select.svelte';
-import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
 import ValueGate from '#components/values/ValueGate.svelte';
 import {
@@ -13,10 +12,12 @@ import {
   type ImportFormat,
 } from '#contract/keys/file-formats.ts';
 import type { ImportedFile } from '#contract/keys/transfer.ts';
+import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import ImportQuestion from './ImportQuestion.svelte';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
+import PathField from './PathField.svelte';
 
 interface Props {
   run: ImportRun;
@@ -26,7 +27,6 @@ interface Props {
 const { run, found }: Props = $props();
 const w = useMessages(keysTransferMessages);
 
-let prefix = $derived(run.prefix);
 const ENCODINGS = IMPORT_ENCODINGS.map((value) => ({ value, label: value.toUpperCase() }));
 const formats = $derived(IMPORT_FORMATS.map((value) => ({ value, label: w(value) })));
 const traits = $derived([
@@ -34,26 +34,14 @@ const traits = $derived([
   ...(found.encoding === (run.encoding ?? 'utf-8') ? [] : [found.encoding.toUpperCase()]),
 ]);
 
-/** The count of the last finished preview, so that the checkbox keeps the focus while it starts the next one. */
-let leased = $state(0);
-$effect(() => {
-  if (run.check?.isDone) leased = run.check.leased ?? 0;
-});
-
 function readAs(format: ImportFormat): void {
   run.format = format;
-  run.startCheck();
+  run.reread();
 }
 
 function decodeAs(encoding: ImportEncoding): void {
   run.encoding = encoding;
-  run.startCheck();
-}
-
-function putBefore(): void {
-  if (prefix === run.prefix) return;
-  run.prefix = prefix;
-  run.startCheck();
+  run.reread();
 }
 </script>
 
@@ -116,33 +104,31 @@ function putBefore(): void {
     </p>
   {/if}
   {#each found.warnings as warning}<Notice tone="warn">{localize(warning)}</Notice>{/each}
-  <FormRow label={w('before')}>
-    <TextField
-      bind:value={prefix}
-      label={w('before')}
-      hideLabel
-      placeholder={w('beforeExample')}
-      mono
-      width="280px"
-      testid="import-prefix"
-      onblur={putBefore}
-      onkeydown={(event) => {
-        if (event.key !== 'Enter') return;
-        event.preventDefault();
-        putBefore();
-      }}
-    />
-  </FormRow>
+  <PathField
+    value={run.prefix}
+    label={w('before')}
+    placeholder={w('beforeExample')}
+    testid="import-prefix"
+    onchange={(typed) => {
+      run.prefix = typed;
+      run.reread();
+    }}
+  />
+  <PathField
+    value={run.folder ? displayBytes(run.folder) : ''}
+    label={w('folder')}
+    placeholder={w('beforeExample')}
+    testid="import-folder"
+    onchange={(typed) => {
+      run.typedFolder = typed;
+      run.reread();
+    }}
+  />
   <Checkbox
-    bind:checked={run.overwrite}
+    checked={run.rules.overwrite === true}
     testid="import-overwrite"
-    onchange={() => run.startCheck()}
+    onchange={(overwrite) => run.setRules({ overwrite })}
   >{w('overwrite')}</Checkbox>
-  {#if leased > 0}
-    <Checkbox bind:checked={run.includesLeased} testid="import-include-leased" onchange={() => run.startCheck()}>
-      {w('includeLeased', { n: leased })}
-    </Checkbox>
-  {/if}
 {/if}
 
 <style>

@@ -22,7 +22,7 @@ const w = useMessages(keysTransferMessages);
 let input: HTMLInputElement | undefined = $state();
 let isOver = $state(false);
 
-const { phase, check } = $derived(run);
+const { phase, check, preview } = $derived(run);
 const progressText = $derived.by(() => {
   if (phase === 'running') return w('running', { n: formatInteger(run.progress?.changed ?? 0) });
   if (run.isReading) return w('reading', { file: run.fileName });
@@ -31,9 +31,11 @@ const progressText = $derived.by(() => {
 });
 
 /** --delete cannot select single keys, or keep existing values. */
-const hasCommand = $derived(run.deletes === 0 || (run.deletesAll && run.overwrite));
+const hasCommand = $derived(
+  run.rules.delete ? run.rules.overwrite : run.deletes === 0 && !check?.outside,
+);
 const runLabel = $derived.by(() => {
-  const [n, deleted] = [(check?.adds ?? 0) + run.changes, run.deletes];
+  const [n, deleted] = [run.adds + run.changes, run.deletes];
   if (run.isAmbiguous) return w('import');
   if (deleted === 0) return w('run', { n });
   return n === 0 ? w('runDelete', { n: deleted }) : w('runMixed', { n, deleted });
@@ -60,16 +62,12 @@ const intro = $derived.by(() => {
 
 <ChangeDialog
   command={phase === 'checked' && !run.isAmbiguous && run.canRun && hasCommand
-    ? importCommand(commandTarget, run.fileName, {
-        overwrite: run.overwrite,
-        except: run.except,
-        format: run.format,
-        encoding: run.encoding,
-        to: typedBytes(run.prefix),
-        skipErrors: run.skipErrors,
-        includesLeased: run.includesLeased,
-        deletion: run.deletion,
-      })
+    ? importCommand(
+        commandTarget,
+        run.fileName,
+        { format: run.format, encoding: run.encoding, to: typedBytes(run.prefix), skipErrors: run.skipErrors, folder: run.folder },
+        run.plan.rules,
+      )
     : null}
   {run}
   name="import"
@@ -114,8 +112,8 @@ const intro = $derived.by(() => {
   {:else if run.found !== null && (phase === 'checked' || phase === 'checking')}
     <ImportChoices {run} found={run.found} />
   {/if}
-  {#if phase === 'checked' && check !== null && !run.isAmbiguous}
-    <ImportSummary {run} {check} />
+  {#if preview !== null && (phase === 'checked' || phase === 'checking') && !run.isAmbiguous}
+    <ImportSummary {run} check={preview} />
   {/if}
   {#snippet actions()}
     {#if phase === 'checked' && check !== null}

@@ -6,13 +6,13 @@ import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import DeferredSummary from '#components/changes/DeferredSummary.svelte';
 import Icon from '#components/Icon.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
-import type { ImportedValues, ImportSample } from '#contract/keys/transfer.ts';
+import type { ImportCheck, ImportedValues } from '#contract/keys/transfer.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import type { ImportRun } from './import-run.svelte.ts';
 import { keysTransferMessages } from './messages.ts';
 
-const { run, sample }: { run: ImportRun; sample: ImportSample } = $props();
+const { run, sample }: { run: ImportRun; sample: ImportCheck['sample'][number] } = $props();
 const w = useMessages(keysTransferMessages);
 
 const reading = new Call();

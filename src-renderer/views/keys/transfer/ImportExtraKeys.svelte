@@ -23,16 +23,16 @@ const unlisted = $derived(extra.count - extra.sample.length);
       indeterminate={run.deletes > 0 && !isComplete}
       testid="import-delete-all"
       onchange={(isOn) => run.chooseAllDeleted(isOn)}
-    >{w(extra.hasMore ? 'deleteMany' : 'deleteAll', { n: extra.count, prefix: displayShort(extra.prefix, 60) })}</Checkbox>
+    >{w(extra.hasMore ? 'deleteMany' : 'deleteAll', { n: extra.count, prefix: displayShort(run.folder ?? new Uint8Array(), 60) })}</Checkbox>
   </header>
   <ul>
     {#each extra.sample as key, index (index)}
       {@const name = displayBytes(key)}
       <li class="sm" title={name} data-testid="import-extra-key">
         <Checkbox
-          checked={run.isDeleted(key)}
+          checked={run.deletions.has(key)}
           label={w('deleteKey', { key: name })}
-          onchange={(isOn) => run.chooseDeleted(key, isOn)}
+          onchange={(isOn) => run.deletions.set(key, isOn)}
         />
         <KeyName shown={name} />
       </li>

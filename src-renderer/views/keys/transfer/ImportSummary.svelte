@@ -3,14 +3,15 @@ import { localize } from '#api/client.ts';
 import ChangeSummary from '#components/changes/ChangeSummary.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import KeyName from '#components/KeyName.svelte';
-import { kubernetesMessages } from '#components/kubernetes/kubernetes-messages.ts';
 import Notice from '#components/Notice.svelte';
 import JoinNotice from '#components/operations/JoinNotice.svelte';
 import KeepOrOverwrite from '#components/operations/KeepOrOverwrite.svelte';
+import PlanNotices from '#components/operations/PlanNotices.svelte';
 import ValueGate from '#components/values/ValueGate.svelte';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { displayBytes, displayShort, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
+import { importsMessage } from '#messages/imports.ts';
 import ImportDifference from './ImportDifference.svelte';
 import ImportExtraKeys from './ImportExtraKeys.svelte';
 import type { ImportRun } from './import-run.svelte.ts';
@@ -22,16 +23,15 @@ interface Props {
 }
 
 const { run, check }: Props = $props();
-const kubernetesText = useMessages(kubernetesMessages);
 const w = useMessages(keysTransferMessages);
 const MAX_NAMED_KEYS = 5;
 
 const isEmpty = $derived(check.total === 0 && check.faultCount === 0);
 const isDone = $derived(check.faultCount === 0 && check.same === check.total);
-const present = $derived(check.sample.filter((one) => one.what !== 'add'));
-const adds = $derived(check.sample.filter((one) => one.what === 'add'));
+const present = $derived(check.sample.filter((one) => one.verdict !== 'add'));
+const adds = $derived(check.sample.filter((one) => one.verdict === 'add'));
 const names = $derived([...present, ...adds].map(({ key }) => displayBytes(key)));
-const unlistedCount = $derived(check.changes + check.kept - present.length);
+const unlistedCount = $derived(check.replaces + check.kept - present.length);
 </script>
 
 {#snippet name(at: number)}
@@ -59,19 +59,22 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
     {w('forbidden', { n: count, keys: [...named, ...(count > named.length ? ['…'] : [])].join(', ') })}
   </Notice>
 {/if}
-{#if check.terminating}<Notice tone="warn">{kubernetesText('writesTerminating', { n: check.terminating })}</Notice>{/if}
-{#if check.maybeTerminating}<Notice tone="warn">{kubernetesText('maybeTerminating', { n: check.maybeTerminating })}</Notice>{/if}
+{#if check.mismatch && run.plan.folder}
+  {@const { text, ref } = importsMessage(check.mismatch, { prefix: displayBytes(run.plan.folder) })}
+  <Notice tone="warn" testid="import-mismatch">{w('mismatch', { cause: localize(text, ref) })}</Notice>
+{/if}
+<PlanNotices {run} kind="import" />
 <JoinNotice join={{ from: new Uint8Array(), to: typedBytes(run.prefix) }} results={check.sample.map(({ key }) => key)} />
 {#if isEmpty}
   <p data-testid="import-empty">{w('empty')}</p>
 {:else}
   <dl class="kv" data-testid="import-figures">
     <dt>{w('rowAdds')}</dt>
-    <dd class="med" data-testid="import-adds">{w('keys', { n: check.adds })}</dd>
+    <dd class="med" data-testid="import-adds">{w('keys', { n: run.adds })}</dd>
     <dt>{w('rowChanges')}</dt>
     <dd class="med" data-testid="import-changes">{w('keys', { n: run.changes })}</dd>
     <dt>{w('rowSkipped')}</dt>
-    <dd data-testid="import-skipped">{w('keys', { n: run.skipped })}</dd>
+    <dd data-testid="import-skipped">{w('keys', { n: run.skipped + check.withheld })}</dd>
     {#if check.conflicts > 0}
       <dt>{w('rowConflicts')}</dt>
       <dd class="t-warn" data-testid="import-conflicts">
@@ -82,22 +85,18 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
       <dt>{w('rowSame')}</dt>
       <dd>{w('keys', { n: check.same })}</dd>
     {/if}
-    {#if check.leased && !run.includesLeased}
-      <dt>{w('rowLeases')}</dt>
-      <dd data-testid="import-leased">{w('keys', { n: check.leased })}</dd>
-    {/if}
   </dl>
   {#if isDone}<p>{w('nothing')}</p>{/if}
   {#if check.sample.length > 0}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (the list scrolls and may contain nothing focusable) -->
     <ul class="list" tabindex="0" data-testid="import-sample">
       {#each present as one, index (index)}
-        {@const takes = run.takes(one.key)}
+        {@const takes = run.overwrites.has(one.key)}
         <li class="sm one" data-testid="import-choice">
-          <span class={one.what === 'conflict' ? 't-warn' : 'faint'}>{w(one.what)}</span>
+          <span class={one.isConflict ? 't-warn' : 'faint'}>{w(one.isConflict ? 'conflict' : 'change')}</span>
           {@render name(index)}
-          <KeepOrOverwrite name={displayBytes(one.key)} overwrites={takes} onchange={(next) => run.choose(one.key, next)} />
-          <div class="values"><ImportDifference {run} sample={one} /></div>
+          <KeepOrOverwrite name={displayBytes(one.key)} overwrites={takes} onchange={(next) => run.overwrites.set(one.key, next)} />
+          <div class="values">{#key one}<ImportDifference {run} sample={one} />{/key}</div>
         </li>
       {/each}
       {#if unlistedCount > 0}<li class="sm faint all">{w('moreExist', { n: unlistedCount })}</li>{/if}
@@ -108,8 +107,8 @@ const unlistedCount = $derived(check.changes + check.kept - present.length);
           {#if one.summary}<ChangeSummary summary={one.summary} isChanged={false} />{/if}
         </li>
       {/each}
-      {#if check.adds > adds.length}
-        <li class="sm faint all">{w('moreAdds', { n: check.adds - adds.length })}</li>
+      {#if run.adds > adds.length}
+        <li class="sm faint all">{w('moreAdds', { n: run.adds - adds.length })}</li>
       {/if}
     </ul>
   {/if}

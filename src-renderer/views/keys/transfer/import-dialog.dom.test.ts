@@ -1,5 +1,6 @@
 import { flushSync } from 'svelte';
 import { expect, test, vi } from 'vitest';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import type { ImportCheck, ImportedFile } from '#contract/keys/transfer.ts';
 import { renderInApp } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
@@ -15,7 +16,7 @@ const FILE: ImportedFile = {
   warnings: [],
   leased: 0,
 };
-const COUNTS = { scanned: 0, total: 0, adds: 0, changes: 0, conflicts: 0, same: 0, kept: 0 };
+const COUNTS = { ...NO_COUNTS, scanned: 0, total: 0, conflicts: 0 };
 const CHECK = {
   ...COUNTS,
   read: 1,
@@ -51,7 +52,7 @@ test('the import names the invalid line, and previews the encoding that the user
   vi.spyOn(menu, 'querySelector').mockReturnValueOnce(option);
   menu.dispatchEvent(new Event('change', { bubbles: true }));
   expect(fake.streams.at(-1)?.input).toMatchObject({ encoding: 'gb18030' });
-  respond({ file: { ...FILE, encoding: 'gb18030', example: 'CITY = 北京' }, total: 2, adds: 2 });
+  respond({ file: { ...FILE, encoding: 'gb18030', example: 'CITY = 北京' }, total: 2, writes: 2 });
   expect((await find('import-example')).textContent).toContain('CITY = 北京');
   expect(await find('import-encoding')).toHaveProperty('value', 'gb18030');
   expect((await find('import-run')).getAttribute('aria-disabled')).not.toBe('true');

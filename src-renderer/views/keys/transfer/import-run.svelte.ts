@@ -4,15 +4,12 @@ import { type ChangePhase, ChangeRun } from '#components/operations/change-run.s
 import { RowRequests } from '#components/values/row-requests.ts';
 import type { CompareSummary } from '#contract/compare/compare.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
-import type {
-  ImportCheck,
-  ImportDeletion,
-  ImportedFile,
-  ImportedValues,
-} from '#contract/keys/transfer.ts';
+import type { PlanRules } from '#contract/keys/plan.ts';
+import type { ImportCheck, ImportedFile, ImportedValues } from '#contract/keys/transfer.ts';
 import type { ForbiddenKeys } from '#contract/users/users.ts';
-import { equalBytes, typedBytes } from '#lib/bytes.ts';
+import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
 import { MAX_IMPORT_CHUNK_BYTES } from '#lib/limits.ts';
+import { KeyChoices } from './key-choices.svelte.ts';
 
 /** Imports one file of keys into a cluster. */
 export class ImportRun extends ChangeRun<ImportCheck> {
@@ -20,20 +17,24 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   /** The file size and the amount uploaded, in bytes. */
   size = $state(0);
   sent = $state(0);
-  /** Whether existing keys are overwritten. The keys in `except` get the opposite treatment. */
-  overwrite = $state(false);
-  except = $state.raw<readonly Uint8Array[]>([]);
-  /** Whether the keys that are only in the cluster are deleted. Those in `deletionExcept` get the opposite treatment. */
-  deletesAll = $state(false);
-  deletionExcept = $state.raw<readonly Uint8Array[]>([]);
   /** The format that the user chose, or null to detect it. */
   format = $state<ImportFormat | null>(null);
   encoding = $state<ImportEncoding | undefined>();
-  includesLeased = $state(false);
   /** The result of the last format detection. */
   found = $state.raw<ImportedFile | null>(null);
   /** The prefix added to every key, as typed. */
   prefix = $state('');
+  /** The prefix that the list of keys shows. */
+  listedPrefix: Uint8Array = new Uint8Array();
+  /** The folder that the user has typed, or empty to let the preview choose one. */
+  typedFolder = $state('');
+  /** The folder that the last preview has matched the file with. */
+  folder = $state.raw<Uint8Array | undefined>();
+  /** The keys that the user has chosen individually, whatever the rules say. */
+  readonly overwrites = new KeyChoices(() => this.rules.overwrite === true);
+  readonly deletions = new KeyChoices(() => this.rules.delete === true);
+  /** The keys that the last preview has listed as only in the cluster, if those were all. */
+  #listedExtra: ReadonlySet<string> | null = null;
   /** Whether invalid entries are skipped. Otherwise a file with errors cannot be imported. */
   skipErrors = $state(false);
   /** The ID of the upload in the main process, or empty before a file is opened. */
@@ -53,30 +54,43 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     () => NO_SUMMARY,
   );
 
-  /** The number of existing keys that will be overwritten. The preview does not account for `except`. */
-  readonly changes: number = $derived.by(() => {
-    const others = this.except.length;
-    return (this.check?.changes ?? 0) + (this.overwrite ? -others : others);
+  readonly #except = $derived.by(() => {
+    const { sample = [], extra } = this.preview ?? {};
+    const existing = sample.flatMap(({ key, verdict }) => (verdict === 'add' ? [] : [key]));
+    return {
+      overwrite: this.overwrites.exceptionsAmong(existing),
+      delete: this.deletions.exceptionsAmong(extra?.sample ?? []),
+    };
   });
-  readonly skipped: number = $derived(
-    (this.check?.kept ?? 0) + (this.check?.changes ?? 0) - this.changes,
-  );
 
+  /** The number of existing keys that will be overwritten. The preview does not account for the choices. */
+  readonly changes: number = $derived.by(() => {
+    const others = this.#except.overwrite.length;
+    return (this.preview?.replaces ?? 0) + (this.rules.overwrite ? -others : others);
+  });
+  readonly adds: number = $derived((this.preview?.writes ?? 0) - (this.preview?.replaces ?? 0));
+  readonly skipped: number = $derived(
+    (this.preview?.kept ?? 0) + (this.preview?.replaces ?? 0) - this.changes,
+  );
   readonly deletes: number = $derived.by(() => {
-    const others = this.deletionExcept.length;
-    return this.deletesAll ? (this.check?.extra?.count ?? 0) - others : others;
+    const others = this.#except.delete.length;
+    return (this.preview?.deletes ?? 0) + (this.rules.delete ? -others : others);
   });
-  readonly deletion: ImportDeletion | undefined = $derived.by(() => {
-    const prefix = this.check?.extra?.prefix;
-    if (prefix === undefined || this.deletes === 0) return undefined;
-    return { prefix, isAll: this.deletesAll, except: [...this.deletionExcept] };
-  });
+
+  /** The rules and the folder of the run, with the user's choices. */
+  get plan(): { rules: PlanRules; folder: Uint8Array | undefined } {
+    const isMatched = this.typedFolder !== '' || this.rules.delete || this.deletes > 0;
+    const kept = [...this.overwrites.spared, ...this.deletions.spared];
+    const all = [...Object.values(this.#except).flat(), ...kept];
+    const except = [...new Map(all.map((key) => [displayBytes(key), key])).values()];
+    return { rules: { ...this.rules, except }, folder: isMatched ? this.folder : undefined };
+  }
 
   /** The keys that the import would write although the user may not, without those that the user keeps. */
   readonly forbidden: ForbiddenKeys = $derived.by(() => {
-    const { count = 0, keys: all = [] } = this.check?.forbidden ?? {};
-    const kept = [...this.except, ...this.deletionExcept];
-    const keys = all.filter((key) => !includes(kept, key));
+    const { count = 0, keys: all = [] } = this.preview?.forbidden ?? {};
+    const kept = Object.values(this.#except).flat();
+    const keys = all.filter((key) => !kept.some((other) => equalBytes(other, key)));
     return { count: count - (all.length - keys.length), keys };
   });
 
@@ -85,11 +99,11 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     return null;
   }
 
-  protected get writes(): number {
+  override get writes(): number {
     const { check, skipErrors } = this;
     if (check === null || (check.faultCount > 0 && !skipErrors)) return 0;
     if (this.isAmbiguous || this.forbidden.count > 0) return 0;
-    return check.adds + this.changes + this.deletes;
+    return check.mismatch && this.plan.folder ? 0 : this.adds + this.changes + this.deletes;
   }
 
   /** Whether the user has yet to choose the format or the encoding. */
@@ -117,7 +131,9 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     this.sent = 0;
     this.format = null;
     this.encoding = undefined;
-    this.includesLeased = false;
+    this.rules = { overwrite: this.rules.overwrite };
+    this.overwrites.clear();
+    this.deletions.clear();
     this.found = null;
     this.skipErrors = false;
     const { clusterId } = this;
@@ -144,38 +160,21 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     return this.client.call('keys.importValues', { clusterId: this.clusterId, id: this.#id, key });
   }
 
-  /** Returns whether an existing key will get the value from the file. */
-  takes(key: Uint8Array): boolean {
-    return this.overwrite !== includes(this.except, key);
-  }
-
-  /** Sets whether one existing key is overwritten. */
-  choose(key: Uint8Array, takesFile: boolean): void {
-    this.except = withKey(this.except, key, takesFile !== this.overwrite);
-  }
-
-  isDeleted(key: Uint8Array): boolean {
-    return this.deletesAll !== includes(this.deletionExcept, key);
-  }
-
-  chooseDeleted(key: Uint8Array, isDeleted: boolean): void {
-    this.deletionExcept = withKey(this.deletionExcept, key, isDeleted !== this.deletesAll);
-  }
-
-  /** Starts another preview if this one has not counted all deletions, or may count them as forbidden. */
   chooseAllDeleted(isDeleted: boolean): void {
-    this.deletesAll = isDeleted;
-    this.deletionExcept = [];
-    if (isDeleted ? this.check?.extra?.hasMore : this.check?.forbidden) super.startCheck();
+    this.deletions.clear();
+    this.setRules({ delete: isDeleted });
   }
 
-  /** Starts the preview again and resets the per-key choices. The prefix may have changed, so nothing stays ticked. */
+  /** Previews the file again after a change to its keys or its folder. Only the keys that were listed stay ticked. */
+  reread(): void {
+    for (const key of this.preview?.extra?.sample ?? []) {
+      if (this.deletions.has(key)) this.deletions.set(key, true);
+    }
+    this.setRules({ delete: false });
+  }
+
   override startCheck(): void {
-    if (this.#id === '' || this.phase === 'checking') return;
-    this.except = [];
-    this.deletesAll = false;
-    this.deletionExcept = [];
-    super.startCheck();
+    if (this.#id !== '') super.startCheck();
   }
 
   override dispose(): void {
@@ -191,23 +190,32 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     super.begin(phase);
   }
 
+  /** A key that another client has created since the user ticked all keys is not ticked. */
+  protected override checked(): void {
+    const { folder, extra } = this.check ?? {};
+    const keys = extra?.sample ?? [];
+    for (const key of this.rules.delete ? keys : []) {
+      if (this.#listedExtra?.has(displayBytes(key)) === false) this.deletions.set(key, false);
+    }
+    const isComplete = extra?.count === keys.length && !extra.hasMore;
+    this.#listedExtra = isComplete ? new Set(keys.map((key) => displayBytes(key))) : null;
+    this.folder = folder;
+  }
+
   protected openCheck(handlers: StreamHandlers<'keys.importCheck'>): void {
-    const { clusterId, overwrite, format, encoding, includesLeased } = this;
+    const { clusterId, rules, format, encoding, typedFolder } = this;
     const prefix = typedBytes(this.prefix);
+    // A prefix that is not a folder would also match its siblings, as /app matches /app2/.
+    const typed = typedFolder === '' ? undefined : typedBytes(typedFolder.replace(/\/?$/, '/'));
     const input = {
       clusterId,
       id: this.#id,
-      overwrite,
+      rules,
       format: format ?? undefined,
       prefix,
       encoding,
-      includesLeased,
-      // A prefix that is not a folder would also match its siblings, as /app matches /app2/.
-      deletion: {
-        prefix: this.prefix.endsWith('/') ? prefix : undefined,
-        isAll: this.deletesAll,
-        except: [],
-      },
+      folder: typed ?? (rules.delete ? this.folder : undefined),
+      likelyFolder: this.prefix.endsWith('/') ? prefix : this.listedPrefix,
     };
     this.task.run(this.client, 'keys.importCheck', input, {
       ...handlers,
@@ -219,18 +227,8 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   }
 
   protected openRun(revision: number, handlers: StreamHandlers<'keys.importRun'>): void {
-    const { clusterId, overwrite, includesLeased, skipErrors, fileName, deletion } = this;
-    const choice = { overwrite, includesLeased, except: [...this.except], skipErrors, deletion };
-    const input = { clusterId, id: this.#id, ...choice, revision, fileName, stays: true };
+    const { clusterId, plan, skipErrors, fileName } = this;
+    const input = { clusterId, id: this.#id, ...plan, skipErrors, revision, fileName, stays: true };
     this.task.run(this.client, 'keys.importRun', input, handlers);
   }
-}
-
-function includes(keys: readonly Uint8Array[], key: Uint8Array): boolean {
-  return keys.some((other) => equalBytes(other, key));
-}
-
-function withKey(keys: readonly Uint8Array[], key: Uint8Array, isListed: boolean): Uint8Array[] {
-  const others = keys.filter((other) => !equalBytes(other, key));
-  return isListed ? [...others, key] : others;
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import type { ImportCheck } from '#contract/keys/transfer.ts';
 import { fileName } from '#lib/save-file.ts';
 import { FakeClient } from '#testing/fake-client.ts';
@@ -68,9 +69,9 @@ const CHECK: ImportCheck = {
   scanned: 3,
   total: 3,
   revision: 7,
-  adds: 2,
-  changes: 0,
-  same: 0,
+  ...NO_COUNTS,
+  writes: 2,
+  withoutRevision: 0,
   kept: 1,
   conflicts: 1,
   sample: [],
@@ -131,10 +132,9 @@ describe('an import', () => {
     ]);
     checked();
     expect([run.phase, run.canRun]).toEqual(['checked', true]);
-    run.overwrite = true;
-    run.startCheck();
+    run.setRules({ overwrite: true });
     expect(run.canRun).toBe(false);
-    checked({ changes: 1, kept: 0 });
+    checked({ writes: 3, replaces: 1, kept: 0 });
     run.run();
     wrote({ changed: 3 });
     expect([run.phase, run.hasWritten, run.share]).toEqual(['ended', true, 1]);
@@ -146,43 +146,69 @@ describe('an import', () => {
     expect([run.phase, run.undoAction]).toEqual(['undone', null]);
     run.dispose();
     expect(fake.streams).toMatchObject([
-      { name: 'keys.importCheck', input: { id: 'i1', overwrite: false } },
-      { name: 'keys.importCheck', input: { id: 'i1', overwrite: true } },
-      { name: 'keys.importRun', input: { id: 'i1', overwrite: true, revision: 7, except: [] } },
+      { name: 'keys.importCheck', input: { id: 'i1', rules: {} } },
+      { name: 'keys.importCheck', input: { id: 'i1', rules: { overwrite: true } } },
+      {
+        name: 'keys.importRun',
+        input: { id: 'i1', rules: { overwrite: true, except: [] }, revision: 7 },
+      },
       { name: 'keys.bulkUndo', input: { id: 'b1' } },
       { name: 'keys.bulkUndo', input: { id: 'b1' } },
     ]);
     expect(fake.calls.at(-1)).toMatchObject({ name: 'keys.importClose', input: { id: 'i1' } });
   });
 
-  it('allows per-key overwrite choices, which reset when the overwrite option changes', async () => {
+  const [a, b, c] = [Uint8Array.of(97), Uint8Array.of(98), Uint8Array.of(99)];
+  const listed = (verdict: 'kept' | 'change', ...keys: Uint8Array[]) =>
+    keys.map((key) => ({ key, verdict }));
+  const folder = Uint8Array.of(47);
+  const extraOf = (...sample: Uint8Array[]) => ({
+    folder,
+    extra: { count: sample.length, leased: 0, sample },
+  });
+
+  it('allows per-key overwrite choices, which the overwrite option does not reset', async () => {
     const { fake, run, checked } = setup();
-    const [a, b] = [Uint8Array.of(97), Uint8Array.of(98)];
     await run.uploadFile(file('a.jsonl', 1));
-    checked({ adds: 0, kept: 2 });
-    expect([run.takes(a), run.changes, run.skipped, run.canRun]).toEqual([false, 0, 2, false]);
-    run.choose(a, true);
-    run.choose(a, true);
-    expect([run.takes(a), run.takes(b), run.changes, run.skipped]).toEqual([true, false, 1, 1]);
+    checked({ writes: 0, kept: 2, sample: listed('kept', a, b) });
+    expect([run.changes, run.skipped, run.canRun]).toEqual([0, 2, false]);
+    run.overwrites.set(a, true);
+    run.overwrites.set(b, false);
+    expect([run.changes, run.skipped, run.plan.rules.except]).toEqual([1, 1, [a]]);
+    run.setRules({ overwrite: true });
+    checked({ writes: 2, replaces: 2, kept: 0, sample: listed('change', a, b) });
+    expect([run.changes, run.skipped]).toEqual([1, 1]);
     run.run();
-    const input = { id: 'i1', overwrite: false, revision: 7, except: [a] };
+    const input = { rules: { overwrite: true, except: [b] }, folder: undefined };
     expect(fake.lastStream('keys.importRun').input).toMatchObject(input);
-    fake.lastStream('keys.importRun').end(new ContractCallError('NoLeader', 'refused'));
-    run.overwrite = true;
-    run.startCheck();
-    checked({ adds: 0, changes: 2, kept: 0 });
-    run.choose(b, false);
-    expect([run.takes(a), run.takes(b), run.changes, run.skipped]).toEqual([true, false, 1, 1]);
+  });
+
+  it('keeps its deletion ticks when an option changes, and adds none', async () => {
+    const { run, checked } = setup();
+    await run.uploadFile(file('a.jsonl', 1));
+    checked(extraOf(a, b));
+    run.deletions.set(a, true);
+    run.setRules({ overwrite: true });
+    checked(extraOf(a, b));
+    expect([run.deletes, run.plan]).toMatchObject([1, { folder, rules: { except: [a] } }]);
+    run.chooseAllDeleted(true);
+    checked({ ...extraOf(a, b), deletes: 2 });
+    run.setRules({ overwrite: false });
+    checked({ ...extraOf(a, b, c), deletes: 3 });
+    expect([run.deletes, run.plan.rules]).toMatchObject([2, { delete: true, except: [c] }]);
+    run.typedFolder = '/wider';
+    run.reread();
+    checked(extraOf(a, b, c, folder));
+    expect(run.plan.rules).toMatchObject({ delete: false, except: [a, b] });
   });
 
   it('cannot run until the user keeps the keys that the role forbids', async () => {
     const { run, checked } = setup();
-    const key = Uint8Array.of(97);
-    run.overwrite = true;
+    run.rules = { overwrite: true };
     await run.uploadFile(file('a.jsonl', 1));
-    checked({ adds: 1, changes: 1, forbidden: { count: 1, keys: [key] } });
-    expect([run.canRun, run.forbidden.keys]).toEqual([false, [key]]);
-    run.choose(key, false);
+    checked({ replaces: 1, sample: listed('change', a), forbidden: { count: 1, keys: [a] } });
+    expect([run.canRun, run.forbidden.keys]).toEqual([false, [a]]);
+    run.overwrites.set(a, false);
     expect([run.canRun, run.forbidden.count]).toEqual([true, 0]);
   });
 
@@ -192,7 +218,7 @@ describe('an import', () => {
     checked({ faultCount: 1 });
     run.run();
     await run.uploadFile(file('b.jsonl', 1));
-    checked({ adds: 0 });
+    checked({ writes: 0 });
     run.run();
     expect(fake.streams.map(({ name }) => name)).toEqual(['keys.importCheck', 'keys.importCheck']);
   });

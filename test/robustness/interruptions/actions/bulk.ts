@@ -20,7 +20,7 @@ export async function changeKeys(scene: Scene, kind: BulkAction['kind']): Promis
   await createKeys(scene, [...sources, ...chooseExisting(scene, targets)]);
   const lease = kind === 'lease' ? await world.witness.grant(LEASE_SECONDS) : '';
   const [from, to] = [`${prefix}a/`, `${prefix}b/`];
-  const renaming = { from: Buffer.from(from), to: Buffer.from(to), replace: true };
+  const renaming = { from: Buffer.from(from), to: Buffer.from(to) };
   const steps = sources.map((source, i): Step => {
     const destination = targets[i] as string;
     const copy = [destination, initialValue(source)] as const;
@@ -38,7 +38,11 @@ export async function changeKeys(scene: Scene, kind: BulkAction['kind']): Promis
     }
     const action: BulkAction =
       kind === 'delete' ? { kind } : kind === 'lease' ? { kind, lease } : { kind, ...renaming };
-    const input = { scope: { kind: 'prefix', prefix: renaming.from } as const, action };
+    const input = {
+      scope: { kind: 'prefix', prefix: renaming.from } as const,
+      action,
+      rules: { overwrite: true },
+    };
     const { items, error } = await scene.collect('keys.bulkCheck', input);
     const check = items.at(-1);
     if (!check?.isDone) return toFailure(error);
@@ -60,7 +64,7 @@ export async function importKeys(scene: Scene): Promise<void> {
     }
     const opened = await scene.call('keys.importOpen', { format: 'jsonl' });
     if (opened.error !== null) return toFailure(opened.error);
-    const input = { id: opened.output.id, overwrite: true };
+    const input = { id: opened.output.id, rules: { overwrite: true } };
     const sent = await scene.call('keys.importChunk', { id: input.id, bytes: Buffer.from(text) });
     if (sent.error !== null) return toFailure(sent.error);
     const { items, error } = await scene.collect('keys.importCheck', input);
@@ -80,7 +84,7 @@ export async function applyDifferences(scene: Scene): Promise<void> {
   const kinds = [...COMPARE_KINDS];
   const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], keys: [] };
   const apply = async (id: string): Promise<Outcome> => {
-    const input = { id, to: 'right', selection, kinds } as const;
+    const input = { id, to: 'right', selection, rules: { overwrite: true, delete: true } } as const;
     return toOutcome(await scene.collect('compare.apply', input));
   };
   // The comparison exists only while its stream is open.
@@ -109,12 +113,12 @@ export async function revertRevision(scene: Scene): Promise<void> {
   const mistakes = keys.map((key, i) => [key, i % 2 === 0 ? null : 'mistake'] as const);
   const revision = await scene.world.witness.write(mistakes);
   const filter = { prefix: Buffer.from(scene.prefix), isKey: false, onlyDeletions: false };
-  const input = { filter, revision, includesLeased: false };
+  const input = { filter, revision };
   const start = async (): Promise<Outcome> => {
     const { items, error } = await scene.collect('history.revertCheck', input);
     const check = items.at(-1);
     if (!check?.isDone) return toFailure(error);
-    const { checkedAt, digest } = check;
+    const { revision: checkedAt, digest } = check;
     return toOutcome(await scene.collect('history.revert', { ...input, checkedAt, digest }));
   };
   const steps = keys.map((key) => ({ writes: new Map([[key, initialValue(key)]]) }));

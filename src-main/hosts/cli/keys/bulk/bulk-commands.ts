@@ -1,30 +1,23 @@
 /** Implements the bulk commands `raftdeck keys copy`, `move`, `delete` and `lease`. */
 
-import type { BulkAction, BulkCheck, BulkScope } from '#contract/keys/bulk.ts';
+import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
 import { EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import { requireConsent } from '../../prompt.ts';
 import { suggest } from '../../suggested-command.ts';
-import { type ClusterFlags, clusterName, type Target, withCluster } from '../../target/cluster.ts';
+import { type ClusterFlags, clusterName, withCluster } from '../../target/cluster.ts';
 import { hasSecondCluster } from '../../target/two-clusters.ts';
 import { formatBytes, keyArgument, parseArgument } from '../escaping.ts';
 import { jsonLine, noSuchKey } from '../read.ts';
 import { type ScopeFlags, scopeOf } from '../scope.ts';
+import { type Plan, planText, type ReviewFlags, reviewPlan } from './bulk-review.ts';
 import type { CopyAcrossFlags } from './copy-across.ts';
 import { countKeys, runOperation } from './operation.ts';
-import {
-  listsAllKeys,
-  notesOf,
-  type Plan,
-  type PlanFlags,
-  planText,
-  reviewPlan,
-} from './plan-report.ts';
-import { StatusLine } from './status-line.ts';
+import { listsAllKeys, noticesOf, readPreview, rulesOf } from './plan-report.ts';
 
 /** It needs gRPC, which the other bulk commands do not if the app is open. */
 const loadAcross = () => import('./copy-across.ts');
 
-export interface BulkFlags extends ClusterFlags, ScopeFlags, PlanFlags {
+export interface BulkFlags extends ClusterFlags, ScopeFlags, ReviewFlags {
   yes?: true;
 }
 
@@ -67,9 +60,7 @@ export async function renameKeys(
   const to = parseArgument(flags.to, flags);
   if (isAcross)
     return (await loadAcross()).copyAcross({ scope, from, to }, { ...flags, isCreateOnly }, output);
-  const action: BulkAction = { kind, from, to, replace: flags.overwrite === true };
-  if (action.kind === 'copy' && flags.includeLeased) action.includesLeased = true;
-  return changeKeys(scope, action, { ...flags, isCreateOnly }, output);
+  return changeKeys(scope, { kind, from, to }, { ...flags, isCreateOnly }, output);
 }
 
 /** Returns the single prefix or key of a scope, or null if it has several. */
@@ -127,43 +118,18 @@ async function changeKeys(
 ): Promise<number> {
   const isDry = flags.dryRun === true;
   return withCluster({ ...flags, keeps: !isDry }, output, async (place) => {
-    const check = await checked(place, { scope, action, listsAll: listsAllKeys(flags) }, output);
-    const leftOut = flags.includeLeased ? 0 : check.leased;
-    const join = 'to' in action ? action : null;
-    const plan: Plan = { kind: action.kind, scope, check, join, leftOut };
+    const request = { clusterId: place.clusterId, scope, action, rules: rulesOf(flags) };
+    const listsAll = listsAllKeys(flags);
+    const preview = await readPreview(place, 'keys.bulkCheck', { ...request, listsAll }, output);
+    const plan: Plan = { kind: action.kind, scope, preview, join: 'to' in action ? action : null };
     const run = reviewPlan(plan, flags, output);
     if (run === null) return EXIT_OK;
-    if (check.changes > 1 && action.kind === 'delete') await confirmed(place, plan, flags, output);
-    output.err(notesOf(plan));
-    const input = { clusterId: place.clusterId, scope, action, revision: check.revision };
+    if (preview.deletes > 1) {
+      const question = `This deletes ${countKeys(preview.deletes)} in ${clusterName(place)}.`;
+      await requireConsent({ plan: planText(plan, flags), question }, flags, output);
+    }
+    output.err(noticesOf(action.kind, preview, flags));
+    const input = { ...request, revision: preview.revision };
     return runOperation(place, 'keys.bulkRun', input, run, flags, output);
   });
-}
-
-async function checked(
-  { client, clusterId }: Target,
-  wanted: { scope: BulkScope; action: BulkAction; listsAll: boolean },
-  output: Output,
-): Promise<BulkCheck> {
-  const status = new StatusLine(output);
-  let check: BulkCheck | undefined;
-  const input = { clusterId, ...wanted };
-  await client.follow('keys.bulkCheck', input, (item) => {
-    check = item;
-    status.show(`Checking ${countKeys(item.total)}`, item.scanned, item.total);
-    return false;
-  });
-  status.clear();
-  return check as BulkCheck;
-}
-
-async function confirmed(
-  target: Target,
-  plan: Plan,
-  flags: BulkFlags,
-  output: Output,
-): Promise<void> {
-  const keys = countKeys(plan.check.changes);
-  const question = `This deletes ${keys} in ${clusterName(target)}.`;
-  await requireConsent({ plan: planText(plan, flags), question }, flags, output);
 }

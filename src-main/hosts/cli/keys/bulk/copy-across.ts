@@ -7,24 +7,26 @@ import { compareBytes, equalBytes } from '#base/bytes.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
-import { type BulkCheck, type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
+import { type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
+import type { PlanPreview, PlanRules } from '#contract/keys/plan.ts';
+import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import { type ImportCheck, MAX_IMPORT_CHUNK_BYTES } from '#contract/keys/transfer.ts';
 import { namedKeys } from '#services/keys/bulk/bulk-plan.ts';
-import { type CopyRules, destinationOf } from '#services/keys/bulk/copy-plan.ts';
+import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { nameOf } from '#services/keys/key-lookup.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../../output/output.ts';
 import type { Target } from '../../target/cluster.ts';
 import { readRows, type SecondClusterFlags, withBothClusters } from '../../target/two-clusters.ts';
-import { warnOfTerminating } from '../kubernetes-warning.ts';
 import { jsonLine } from '../read.ts';
 import { noteParentData } from '../store-reads.ts';
+import { type Plan, type ReviewFlags, reviewPlan } from './bulk-review.ts';
 import { obstaclesJson, reportObstacles } from './obstacles.ts';
-import { countKeys, type OperationPlan, runOperation } from './operation.ts';
-import { listsAllKeys, notesOf, type Plan, type PlanFlags, reviewPlan } from './plan-report.ts';
+import { type OperationPlan, runOperation } from './operation.ts';
+import { listsAllKeys, noticesOf, readPreview, rulesOf } from './plan-report.ts';
 import { StatusLine } from './status-line.ts';
 
-export interface CopyAcrossFlags extends SecondClusterFlags, PlanFlags {
+export interface CopyAcrossFlags extends SecondClusterFlags, ReviewFlags {
   overwrite?: true;
 }
 
@@ -35,18 +37,13 @@ interface Copy {
   to: Uint8Array;
 }
 
-interface Staged {
-  scanned: number;
-  onLease: number;
-  missing: number;
-  /** See `BulkCheck`. */
-  unjoined?: Uint8Array | undefined;
-}
+/** The counts that only the source shows. */
+type Staged = Pick<PlanPreview, 'scanned' | 'onLease' | 'missing' | 'unjoined'>;
 
-type StagedFile = Staged & { id: string; name: string } & Pick<
-    OperationPlan,
-    'details' | 'onError'
-  >;
+type StagedFile = { id: string; name: string; staged: Staged } & Pick<
+  OperationPlan,
+  'details' | 'onError'
+>;
 
 export function copyAcross(copy: Copy, flags: CopyAcrossFlags, output: Output): Promise<number> {
   return withBothClusters(flags, { keeps: flags.dryRun !== true }, output, async (from, to) => {
@@ -57,8 +54,7 @@ export function copyAcross(copy: Copy, flags: CopyAcrossFlags, output: Output): 
     }
     const withFile = <T>(work: (file: StagedFile) => Promise<T>) =>
       withStaged({ from, to }, copy, flags, output, work);
-    const rules = { overwrite: flags.overwrite === true, includesLeased: flags.includeLeased };
-    const run = (file: StagedFile) => write(to, file, { ...copy, rules }, flags, output);
+    const run = (file: StagedFile) => write(to, file, copy, flags, output);
     if (product === undefined) return withFile(run);
     const found = await reportObstacles(from, product, copy.scope, flags, output);
     if (product === 'zookeeper') await noteParentData(from, copy.scope, output);
@@ -73,14 +69,16 @@ export function copyAcross(copy: Copy, flags: CopyAcrossFlags, output: Output): 
     const code = await withFile((file) => run({ ...file, details, onError }));
     if (flags.dryRun === true) return isPartial ? EXIT_FAILURE : code;
     // The source is read again, so that the comparison also finds what changed during the copy.
-    const { adds, changes, same, unreadable } = await withFile(({ id }) =>
-      compare(to, id, { ...rules, overwrite: true }, output),
+    const { writes, replaces, same, unreadable } = await withFile(({ id }) =>
+      compare(to, { id, rules: { ...rulesOf(flags), overwrite: true } }, output),
     ).catch((error: unknown) => {
       throw errors[0] ?? error;
     });
-    output.err(`Compared with the source: ${same} equal, ${changes} different, ${adds} missing.\n`);
+    output.err(
+      `Compared with the source: ${same} equal, ${replaces} different, ${writes - replaces} missing.\n`,
+    );
     if (errors.length > 0) throw errors[0];
-    return adds + changes === 0 && !unreadable && !isPartial ? code : EXIT_FAILURE;
+    return writes + unreadable === 0 && !isPartial ? code : EXIT_FAILURE;
   });
 }
 
@@ -98,7 +96,7 @@ async function withStaged<T>(
     const upload = (bytes: Uint8Array) => client.call('keys.importChunk', { clusterId, id, bytes });
     const staged = await stage(from, copy, upload, flags, output);
     const name = flags.snapshot ?? from.byAddress ?? flags.cluster ?? from.clusterId;
-    return await work({ id, name, ...staged });
+    return await work({ id, name, staged });
   } finally {
     // The staged copy may contain secrets. A failure here must not hide the result of the copy.
     await client.call('keys.importClose', { clusterId, id }).catch(() => {});
@@ -152,21 +150,12 @@ function renamed(key: Uint8Array, copy: Copy): Buffer {
 }
 
 async function compare(
-  { client, clusterId }: Target,
-  id: string,
-  rules: CopyRules & { listsAll?: boolean },
+  target: Target,
+  request: { id: string; rules: PlanRules; listsAll?: boolean },
   output: Output,
 ): Promise<ImportCheck> {
-  const status = new StatusLine(output);
-  let last: ImportCheck | undefined;
-  const input = { clusterId, id, ...rules };
-  await client.follow('keys.importCheck', input, (item) => {
-    last = item;
-    status.show(`Comparing ${countKeys(item.total)}`, item.scanned, item.total);
-    return false;
-  });
-  status.clear();
-  const check = last as ImportCheck;
+  const input = { clusterId: target.clusterId, ...request };
+  const check = await readPreview(target, 'keys.importCheck', input, output);
   const [parseError] = check.faults;
   if (parseError !== undefined) throw new CodedError('InvalidArgument', parseError.message);
   return check;
@@ -174,65 +163,35 @@ async function compare(
 
 async function write(
   target: Target,
-  file: StagedFile,
-  { rules, ...copy }: Copy & { rules: CopyRules },
+  { id, name: fileName, staged, details, onError }: StagedFile,
+  copy: Copy,
   flags: CopyAcrossFlags,
   output: Output,
 ): Promise<number> {
-  const { id, name, details, onError } = file;
-  const listsAll = listsAllKeys(flags);
-  const compared = await compare(target, id, { ...rules, listsAll }, output);
-  warnOfTerminating(compared, output);
-  const check = asBulkCheck(compared, file, copy, listsAll);
-  const plan: Plan = {
-    kind: 'copy',
-    scope: copy.scope,
-    check,
-    join: copy,
-    leftOut: rules.includesLeased ? 0 : check.leased,
-    isAcross: true,
-    details,
-  };
-  const run = reviewPlan(plan, flags, output);
-  if (run === null) return EXIT_OK;
-  output.err(notesOf(plan));
-  const input = {
-    clusterId: target.clusterId,
-    id,
-    ...rules,
-    revision: check.revision,
-    fileName: name,
-  };
-  return runOperation(target, 'keys.importRun', input, { ...run, onError }, flags, output);
-}
-
-function asBulkCheck(
-  check: ImportCheck,
-  { scanned, onLease, missing, unjoined }: Staged,
-  { from, to }: Copy,
-  listsAll: boolean,
-): BulkCheck {
-  const { adds, changes: replaces, kept: occupied, same, revision } = check;
+  const [rules, listsAll] = [rulesOf(flags), listsAllKeys(flags)];
+  const { terminating, maybeTerminating, ...check } = await compare(
+    target,
+    { id, rules, listsAll },
+    output,
+  );
+  // These warnings must also reach the user of --dry-run --json.
+  output.err(noticesOf('import', { ...NO_COUNTS, terminating, maybeTerminating }));
   const sample = check.sample
     .toSorted((a, b) => compareBytes(a.key, b.key))
     .slice(0, listsAll ? undefined : MAX_BULK_SAMPLE)
-    .map(({ key, what }) => ({
-      key: destinationOf(key, { from: to, to: from }),
-      target: key,
-      exists: what !== 'add',
-    }));
-  const changes = adds + replaces + (check.unreadable ?? 0);
-  const counts = { scanned, changes, replaces, occupied, same, onLease };
-  return {
-    ...counts,
-    total: scanned,
-    revision,
-    leased: check.leased || undefined,
-    missing: missing || undefined,
-    unjoined,
+    .map((one) => ({ ...one, source: destinationOf(one.key, { from: copy.to, to: copy.from }) }));
+  const preview = {
+    ...NO_COUNTS,
+    ...check,
+    ...staged,
+    writes: check.writes + check.unreadable,
     sample,
-    forbidden: check.forbidden,
-    denial: check.denial,
-    isDone: true,
   };
+  const { scope } = copy;
+  const plan: Plan = { kind: 'copy', scope, preview, join: copy, isAcross: true, details };
+  const run = reviewPlan(plan, flags, output);
+  if (run === null) return EXIT_OK;
+  output.err(noticesOf('copy', preview, flags));
+  const input = { clusterId: target.clusterId, id, rules, revision: check.revision, fileName };
+  return runOperation(target, 'keys.importRun', input, { ...run, onError }, flags, output);
 }

@@ -24,7 +24,7 @@ const CASES: Case[] = [
   ['new*', '', '--include-leased', 'new', 0],
   ['new*', 'old*', '--overwrite', 'old*', 1],
   ['new*', 'old*', '--overwrite --include-leased', 'new*', 0],
-  ['new*', 'old', '--overwrite --skip-leased', 'old', 1],
+  ['new*', 'old', '--overwrite --skip-leased', 'old', 0],
   ['new', 'new*', '', 'new*', 0],
   ['new', 'new*', '--overwrite', 'new*', 0],
 ];
@@ -80,17 +80,16 @@ describe.runIf(hasEtcd)('a copy', () => {
       left: { clusterId, prefix: bytes(prefix), revision },
       right: { clusterId, prefix: bytes('/c/') },
     };
-    const kinds: CompareKind[] = flags.includes('--overwrite') ? ['left', 'changed'] : ['left'];
+    const kinds: CompareKind[] = ['left', 'changed'];
     const selection = { filter: { kinds, text: '' }, isAll: true, folders: [], keys: [] };
-    const includesLeased = flags.includes('--include-leased');
+    const rules = {
+      overwrite: flags.includes('--overwrite'),
+      includesLeased: flags.includes('--include-leased'),
+    };
     await app.client.follow('compare.run', sides, async ({ id, isDone }) => {
       if (!isDone) return false;
       await app.client
-        .follow(
-          'compare.apply',
-          { clusterId, id, to: 'right', kinds, selection, includesLeased },
-          () => false,
-        )
+        .follow('compare.apply', { clusterId, id, to: 'right', selection, rules }, () => false)
         // The dialog disables its button if there is nothing to write.
         .catch((error: unknown) => expect(error).toMatchObject({ code: 'FailedPrecondition' }));
       return true;

@@ -74,7 +74,13 @@ function apply(left: CompareSide, to: ClusterName, folder: string): Write {
     const sides = { left, right: { clusterId, prefix: bytes(folder) } };
     await app.client.follow('compare.run', sides, async ({ id, isDone }) => {
       if (!isDone) return false;
-      const input = { clusterId, id, to: 'right', kinds, selection, includesLeased } as const;
+      const input = {
+        clusterId,
+        id,
+        to: 'right',
+        selection,
+        rules: { overwrite: true, includesLeased },
+      } as const;
       await app.client.follow('compare.apply', input, () => false).catch(ignoreEmptyRun);
       return true;
     });
@@ -91,9 +97,15 @@ const sideOf = (folder: string, revision = 0): CompareSide => ({
 function duplicate({ lock, revision }: Scene): Write {
   return async (includesLeased) => {
     const names = { from: bytes(lock), to: bytes(copied(lock)) };
-    const action: BulkAction = { kind: 'copy', ...names, replace: false, includesLeased };
+    const action: BulkAction = { kind: 'copy', ...names };
     const scope = { kind: 'keys' as const, keys: [names.from] };
-    const input = { clusterId: clusters.own.id, scope, action, revision };
+    const input = {
+      clusterId: clusters.own.id,
+      scope,
+      action,
+      rules: { includesLeased },
+      revision,
+    };
     await app.client.follow('keys.bulkRun', input, () => false);
     return null;
   };

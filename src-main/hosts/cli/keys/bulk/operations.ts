@@ -2,17 +2,15 @@
 
 import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import type { UndoCheck } from '#contract/keys/bulk.ts';
 import type { KeyOperation, SkippedKey } from '#contract/keys/operations.ts';
+import type { PlannedKey, PlanPreview } from '#contract/keys/plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output } from '../../output/output.ts';
 import { table } from '../../output/table.ts';
-import { cutItems } from '../../output/terminal.ts';
 import { suggest } from '../../suggested-command.ts';
 import { type ClusterFlags, type Target, withCluster } from '../../target/cluster.ts';
 import { type EscapeOptions, formatBytes, keyArgument } from '../escaping.ts';
 import { jsonLine } from '../read.ts';
-import { forbiddenJson, reportDenial } from './denied-plan.ts';
 import {
   countKeys,
   nextSteps,
@@ -21,14 +19,19 @@ import {
   outcomeText,
   runOperation,
 } from './operation.ts';
-import { listsAllKeys, moreKeys } from './plan-report.ts';
+import {
+  keyLines,
+  listsAllKeys,
+  noticesOf,
+  type PlanFlags,
+  printDryRun,
+  rulesOf,
+} from './plan-report.ts';
 import { type DownloadFlag, UNCHECKED_DELETIONS, withUndoHistory } from './undo-history.ts';
 
-export interface OperationFlags extends ClusterFlags, EscapeOptions, DownloadFlag {
-  json?: true;
+export interface OperationFlags extends ClusterFlags, PlanFlags, DownloadFlag {
   /** Includes changes to single keys, which would otherwise displace the operation that a script has just run. */
   edits?: true;
-  includeLeased?: true;
 }
 
 /** How long `cancel` waits for another process. The request stays in effect afterwards. */
@@ -156,7 +159,7 @@ export function undoOperation(id: string, flags: OperationFlags, output: Output)
     const maxWrites = progress.changed + progress.uncertain;
     const done = undoneText(kind === 'undo' && !isRedo, places);
     const plan: OperationPlan = { maxWrites, places, done, skipped: 0, download: flags.download };
-    const input = { clusterId: target.clusterId, id, includesLeased: flags.includeLeased };
+    const input = { clusterId: target.clusterId, id, rules: rulesOf(flags) };
     return runOperation(target, 'keys.bulkUndo', input, plan, flags, output);
   });
 }
@@ -173,47 +176,32 @@ async function previewUndo(
   output: Output,
 ): Promise<number> {
   const { client, clusterId } = target;
-  const input = {
-    clusterId,
-    id,
-    listsAll: listsAllKeys(flags),
-    includesLeased: flags.includeLeased,
-  };
+  const input = { clusterId, id, listsAll: listsAllKeys(flags), rules: rulesOf(flags) };
   const check = await withUndoHistory(target, { ...flags, id }, output, (ifExpensive) =>
     client.call('keys.undoCheck', { ...input, ifExpensive }),
   );
   if (check.mayRestoreDeleted) output.err(UNCHECKED_DELETIONS);
-  output.out(
-    flags.json === true ? undoJson(check) : cutItems(undoText(check, flags), process.stdout),
-  );
-  reportDenial(check, flags, output);
+  printDryRun(check, { json: undoJson(check), text: undoText(check, flags) }, flags, output);
   return EXIT_OK;
 }
 
-function undoJson(check: UndoCheck): string {
-  const { sample, forbidden, denial, ...counts } = check;
-  const keys = sample.map(({ key, isDeleted, movedFrom }) => ({
+function undoJson(check: PlanPreview): object {
+  const { writes: restores, deletes, skipped, uncertain, mayRestoreDeleted } = check;
+  const toJson = ({ key, verdict, movedFrom }: PlannedKey): object => ({
     ...asText('key', key),
-    isDeleted,
-    movedFrom: movedFrom && { ...asText('key', movedFrom.key), isDeleted: movedFrom.isDeleted },
-  }));
-  return jsonLine({ dryRun: true, ...counts, sample: keys, ...forbiddenJson(check) });
+    isDeleted: verdict === 'delete',
+    movedFrom: movedFrom && toJson(movedFrom),
+  });
+  const sample = check.sample.map(toJson);
+  return { restores, deletes, skipped, uncertain, mayRestoreDeleted, sample };
 }
 
-function undoText(check: UndoCheck, flags: OperationFlags): string {
-  const { sample, restores, deletes, skipped, uncertain } = check;
-  const lines = [outcomeText(restores + deletes, 'restored', deletes, 'would be ')];
-  for (const { key, isDeleted } of sample.flatMap((one) => [one, one.movedFrom ?? []].flat()))
-    lines.push(`  ${isDeleted ? 'delete ' : 'restore'} ${formatBytes(key, flags)}`);
-  if (restores + deletes > sample.length)
-    lines.push(moreKeys(restores + deletes, sample.length).trimEnd());
-  if (skipped > 0)
-    lines.push(
-      `${countKeys(skipped)} would be skipped because of a later change or an expired lease.`,
-    );
-  if (uncertain > 0)
-    lines.push(`A response was lost, so up to ${countKeys(uncertain)} more may change.`);
-  return `${lines.join('\n')}\n`;
+function undoText(check: PlanPreview, flags: OperationFlags): string {
+  const { sample, writes, deletes } = check;
+  const toLine = ({ key, verdict, movedFrom }: PlannedKey): string =>
+    `${verdict === 'delete' ? 'delete ' : 'restore'} ${formatBytes(key, flags)}${movedFrom ? `\n  ${toLine(movedFrom)}` : ''}`;
+  const heading = outcomeText(writes + deletes, 'restored', deletes, 'would be ');
+  return `${heading}\n${keyLines(sample.map(toLine), writes + deletes)}${noticesOf('undo', check)}`;
 }
 
 export function resumeOperation(
@@ -267,11 +255,14 @@ async function operation(target: Target, id: string): Promise<KeyOperation> {
   const found = all.find((one) => one.id === id);
   if (found !== undefined) return found;
   const { again, byAddress } = target;
+  // The IDs of a list ascend.
+  const isGone = all.some((one) => Number(one.id.slice(1)) > Number(id.slice(1)));
   const hint =
-    byAddress === undefined
+    byAddress === undefined || isGone
       ? `to list the operations, run: ${suggest(['keys', 'operations'], again)}`
       : `pass the same --endpoints as when it was started; ${byAddress} has its own list`;
-  throw await notInList(target, 'NotFound', `there is no operation ${id}`, hint);
+  const message = `there is no operation ${id}${isGone ? '; it has expired or was deleted' : ''}`;
+  throw await notInList(target, 'NotFound', message, hint);
 }
 
 /** Limits the statement to the list of these credentials if the cluster has another. */

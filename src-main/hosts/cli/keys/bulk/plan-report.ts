@@ -1,127 +1,119 @@
-/** Prints the plan of a bulk operation, in the same form wherever its keys come from. */
-
-import type { PrefixJoin } from '#common/keys/prefix-join.ts';
-import {
-  type BulkAction,
-  type BulkCheck,
-  type BulkScope,
-  MAX_BULK_SAMPLE,
-} from '#contract/keys/bulk.ts';
-import { asText } from '#services/keys/files/as-text.ts';
-import { type Output, UsageError } from '../../output/output.ts';
+/** Reads the preview of any bulk change, and prints its keys and notices. */
+import { fillTemplate } from '#base/message.ts';
+import { planNoticeMessages } from '#common/plans/messages.ts';
+import { listNotices, type NoticeName } from '#common/plans/notices.ts';
+import type { PlanKind, PlanPreview, PlanRules } from '#contract/keys/plan.ts';
+import type { PlanCounts } from '#contract/keys/plan-counts.ts';
+import type { StreamInput, StreamItem } from '#contract/streams.ts';
+import type { Output } from '../../output/output.ts';
 import { cutItems } from '../../output/terminal.ts';
-import { type EscapeOptions, formatBytes } from '../escaping.ts';
-import { checkJoin } from '../join-check.ts';
-import { jsonLine, noSuchKey } from '../read.ts';
-import { forbiddenJson, reportDenial, requirePermitted } from './denied-plan.ts';
-import { countKeys, type OperationPlan } from './operation.ts';
+import type { Target } from '../../target/cluster.ts';
+import { type EscapeOptions, parseArgument } from '../escaping.ts';
+import { jsonLine } from '../read.ts';
+import { forbiddenJson, reportDenial } from './denied-plan.ts';
+import { countKeys } from './operation.ts';
+import { StatusLine } from './status-line.ts';
 
-const DONE: Readonly<Record<BulkAction['kind'], string>> = {
-  copy: 'copied',
-  move: 'moved',
-  delete: 'deleted',
-  lease: 'moved to another lease',
-};
+type PreviewStream = 'keys.bulkCheck' | 'keys.importCheck' | 'history.revertCheck';
 
 export interface PlanFlags extends EscapeOptions {
   json?: true;
   dryRun?: true;
-  rev?: number;
   includeLeased?: true;
-  /** Only an empty --from selected the keys, as an unset variable would. */
-  isCreateOnly?: boolean;
+  skipLeased?: true;
+  skipForbidden?: true;
 }
 
-export interface Plan {
-  kind: BulkAction['kind'];
-  scope: BulkScope;
-  check: BulkCheck;
-  /** The prefixes of a copy or a move. */
-  join?: PrefixJoin | null;
-  /** The number of keys that are left out because they had a lease. */
-  leftOut?: number | undefined;
-  /** The source is read separately, so the revision of the check is only that of the destination. */
-  isAcross?: true;
-  /** Additional fields for --json. */
-  details?: object | undefined;
+interface RuleFlags extends PlanFlags {
+  /** A revert names the keys to overwrite. */
+  overwrite?: true | string[];
+  delete?: true;
+  except?: string[];
+}
+
+/** The flag that changes what a notice reports. */
+const ADVICE: Partial<Record<NoticeName, string>> = {
+  occupied: 'Add --overwrite to replace existing keys.',
+  changedAgain: 'To revert one too, add --overwrite KEY.',
+  withheld: 'Add --include-leased to write such keys too; new ones will never expire.',
+  unwritable: 'Add --skip-forbidden to revert only the others.',
+  skipsTerminating: 'Use raftdeck keys manifests.',
+  writesTerminating: 'Use raftdeck keys manifests instead.',
+  maybeTerminating: 'Use raftdeck keys manifests.',
+};
+
+export function rulesOf(flags: RuleFlags): PlanRules {
+  const except = Array.isArray(flags.overwrite) ? flags.overwrite : flags.except;
+  return {
+    overwrite: flags.overwrite === true,
+    delete: flags.delete,
+    except: except?.map((word) => parseArgument(word, flags)),
+    includesLeased: flags.includeLeased,
+    skipsUnwritable: flags.skipForbidden,
+  };
+}
+
+/** Shows the progress of a preview, and returns its last item. */
+export async function readPreview<N extends PreviewStream>(
+  { client }: Target,
+  name: N,
+  input: StreamInput<N>,
+  output: Output,
+): Promise<StreamItem<N>> {
+  const status = new StatusLine(output);
+  let last: StreamItem<PreviewStream> | undefined;
+  try {
+    await client.follow(name, input, (item) => {
+      last = item as StreamItem<PreviewStream>;
+      if ('file' in last && last.file === null) status.show('Reading the file', last.read, 1);
+      else status.show(`Checking ${countKeys(last.total)}`, last.scanned, last.total);
+      return false;
+    });
+  } finally {
+    status.clear();
+  }
+  if (!last?.isDone) throw new Error('the preview ended before it was complete');
+  return last as StreamItem<N>;
 }
 
 /** A dry run lists every key in a pipe or a file. The `sample` of --json stays short. */
-export function listsAllKeys({ dryRun, json }: Pick<PlanFlags, 'dryRun' | 'json'>): boolean {
+export function listsAllKeys({ dryRun, json }: PlanFlags): boolean {
   return dryRun === true && !json && !process.stdout.isTTY;
 }
 
-/** Ends a list that has only the first of `total` keys. */
-export function moreKeys(total: number, listed: number): string {
-  return total > listed ? `  … and ${total - listed} more\n` : '';
+/** Returns the lines of the first keys, and ends them if they stand for fewer than `total`. */
+export function keyLines(lines: readonly string[], total: number): string {
+  const more = total > lines.length ? [`… and ${total - lines.length} more`] : [];
+  return [...lines, ...more].map((line) => `  ${line}\n`).join('');
 }
 
-/** Prints a dry run and returns null, or returns what to run. Throws if the plan must not run. */
-export function reviewPlan(plan: Plan, flags: PlanFlags, output: Output): OperationPlan | null {
-  const { kind, scope, check, details } = plan;
-  if (scope.kind === 'keys' && check.scanned === 0) throw noSuchKey(scope.keys, flags);
-  if (flags.isCreateOnly && check.replaces > 0) {
-    const message = `an empty --from selects all keys, which would overwrite ${countKeys(check.replaces)}`;
-    throw new UsageError(message, 'add --all if that is what you want');
-  }
-  const targets = check.sample.slice(0, MAX_BULK_SAMPLE).map(({ target }) => target);
-  if (plan.join) checkJoin(plan.join, [check.unjoined, ...targets], flags, output);
-  if (flags.dryRun === true) {
-    output.out(
-      flags.json === true ? planJson(plan) : cutItems(planText(plan, flags), process.stdout),
-    );
-    reportDenial(check, flags, output);
-    return null;
-  }
-  requirePermitted(check);
-  const places = kind === 'move' ? 2 : 1;
-  // Scripts delete a folder together with its optional parent key, as in `/app --prefix /app/`.
-  const mayBeMissing = kind === 'delete' && scope.kind === 'several';
-  const skipped = check.occupied + (mayBeMissing ? 0 : (check.missing ?? 0));
-  const total = check.changes * places;
-  const failed = skipped + failingLeftOut(plan.leftOut, check.changes + check.same);
-  return { total, places, done: DONE[kind], skipped: failed, details };
-}
-
-/** Leaving out keys with a lease is the usual outcome, and fails a command only if no other key is written or up to date. */
-export function failingLeftOut(leftOut: number | undefined, others: number): number {
-  return others === 0 ? (leftOut ?? 0) : 0;
-}
-
-export const LEFT_OUT_NOTE =
-  'Skipped % with a lease. Add --include-leased to write such keys; new ones will never expire.';
-
-export function planText(plan: Plan, escaping: EscapeOptions): string {
-  const { changes, occupied, sample, revision } = plan.check;
-  const lines = sample.map(({ key, target }) => {
-    const names = new Set([key, target ?? key].map((name) => formatBytes(name, escaping)));
-    return `  ${[...names].join(' -> ')}\n`;
+export function noticesOf(kind: PlanKind, counts: PlanCounts, flags: PlanFlags = {}): string {
+  const lines = listNotices(kind, counts).map(({ name, n }) => {
+    const text = fillTemplate(planNoticeMessages.en[name], () => String(n));
+    const isChosen =
+      name === 'withheld' ? flags.skipLeased : name === 'unwritable' && flags.skipForbidden;
+    return `${[text, (!isChosen && ADVICE[name]) || []].flat().join(' ')}\n`;
   });
-  const more = moreKeys(changes + occupied, sample.length);
-  const when = plan.isAcross ? '' : `, as of revision ${revision}`;
-  return `${countKeys(changes)} would be ${DONE[plan.kind]}${when}\n${lines.join('')}${more}${notesOf(plan)}`;
+  return lines.join('');
 }
 
-function planJson({ check, details }: Plan): string {
-  const { sample, isDone, forbidden, denial, ...counts } = check;
-  const keys = sample.map(({ key, target, exists }) => {
-    const source = asText('key', key);
-    return target === null ? source : { ...source, target: asText('key', target), exists };
-  });
-  return jsonLine({ dryRun: true, ...counts, sample: keys, ...forbiddenJson(check), ...details });
+/** Throws if the user's role does not permit the plan. */
+export function printDryRun(
+  preview: PlanPreview<unknown>,
+  { json, text }: { json: object; text: string },
+  flags: PlanFlags,
+  output: Output,
+): void {
+  const line = () => jsonLine({ dryRun: true, ...json, ...forbiddenJson(preview) });
+  output.out(flags.json ? line() : cutItems(text, process.stdout));
+  reportDenial(preview, flags, output);
 }
 
-/** Describes the keys that the operation overwrites or skips. */
-export function notesOf(plan: Plan): string {
-  const { replaces, occupied, same, missing } = plan.check;
-  const notes: [count: number | undefined, text: string][] = [
-    [replaces, 'This overwrites % at the destination.'],
-    [occupied, 'Skipped % whose destination exists. Add --overwrite to replace existing keys.'],
-    [same, 'Already up to date: %.'],
-    [missing, 'Not found: %.'],
-    [plan.leftOut, LEFT_OUT_NOTE],
-  ];
-  return notes
-    .map(([count, text]) => (count ? `${text.replace('%', countKeys(count))}\n` : ''))
-    .join('');
+/**
+ * Returns the number of keys that make a command fail although they stay as previewed. Leaving out keys with a lease is the
+ * usual outcome, and fails it only if no other key is written or up to date, and no flag has excluded them.
+ */
+export function countUnwritten(counts: PlanCounts, { skipLeased }: PlanFlags): number {
+  const { writes, deletes, same, kept, missing, withheld } = counts;
+  return kept + missing + (writes + deletes + same === 0 && !skipLeased ? withheld : 0);
 }

@@ -446,7 +446,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     const revision = await write({ [NAMESPACE]: null });
     const { code, stderr } = await run(`revert ${revision} --yes`);
     expect(stderr).toContain('bypass the Kubernetes API server');
-    expect(stderr).toContain('Recover such objects with raftdeck keys manifests');
+    expect(stderr).toContain('Use raftdeck keys manifests');
     expect([code, Object.keys(await stored())]).toEqual([1, [NODE.key]]);
     const outside = await run(`revert ${await write({ '/app/a': '1' })} --yes`);
     expect(outside.stderr).toContain('This deletes 1 key that these revisions created');
@@ -566,7 +566,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
     it('restores a deleted key, and reports that later deletions were not checked', async () => {
       const { code, stdout, stderr } = await run(`revert ${first + 1} --yes --json`);
       expect([code, JSON.parse(stdout)]).toMatchObject([0, { changed: 1, unchecked: 1 }]);
-      expect(stderr).toContain('Not checked: whether a client deleted 1 key again');
+      expect(stderr).toContain('could not check whether 1 key was deleted again');
     });
 
     it('accepts a line that lacks a key which has changed again', async () => {
@@ -622,7 +622,7 @@ describe.runIf(hasEtcd)('keys changes and keys revert', () => {
       });
       const done = await asUser(`revert ${revision} --skip-forbidden --yes`);
       expect(done).toMatchObject({ code: 0, stdout: '1 key reverted\n' });
-      expect(done.stderr).toContain('Left out 1 key that this user may not write');
+      expect(done.stderr).toContain('This user may not write 1 key');
       expect(asRoot('get / --prefix').trim()).toBe('/app/a\n1');
     },
   );

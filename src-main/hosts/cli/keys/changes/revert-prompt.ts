@@ -1,18 +1,13 @@
 /** Asks whether to revert. The plan fits the terminal, and its most important parts stand last. */
+
 import type { RevertedKey, RevertVerdict } from '#contract/history/history.ts';
 import type { Output } from '../../output/output.ts';
 import { columnsOf, countRows, cutItems } from '../../output/terminal.ts';
 import { requireConsent } from '../../prompt.ts';
 import { clusterName, type Target } from '../../target/cluster.ts';
 import { countKeys } from '../bulk/operation.ts';
-import {
-  headingOf,
-  keyList,
-  notesOf,
-  type Preview,
-  type ReportFlags,
-  readKeys,
-} from './revert-report.ts';
+import type { PlanFlags } from '../bulk/plan-report.ts';
+import { headingOf, keyList, notesOf, type Preview, readKeys } from './revert-report.ts';
 
 const MAX_WRITTEN_KEYS = 20;
 const MIN_WRITTEN_KEYS = 3;
@@ -25,11 +20,11 @@ export async function confirmRevert(
   target: Target,
   preview: Preview,
   isPiped: boolean,
-  flags: ReportFlags,
+  flags: PlanFlags,
   output: Output,
 ): Promise<void> {
   const { check, selection } = preview;
-  const { restores, deletes, total, same } = check;
+  const { writes: restores, deletes, total, same } = check;
   const read = (count: number, verdicts: RevertVerdict[]): Promise<RevertedKey[]> =>
     readKeys(target, selection.revisions[0].revision, check, count, verdicts);
   const [deleted, restored, skipped] = await Promise.all([

@@ -9,10 +9,9 @@ import { asText } from '#services/keys/files/as-text.ts';
 import { mapInParallel } from '#services/shared/parallel.ts';
 import { suggest } from '../../suggested-command.ts';
 import type { Target } from '../../target/cluster.ts';
-import { forbiddenJson } from '../bulk/denied-plan.ts';
 import { countKeys, outcomeText } from '../bulk/operation.ts';
-import { type EscapeOptions, formatBytes, keyArgument } from '../escaping.ts';
-import { jsonLine } from '../read.ts';
+import { noticesOf, type PlanFlags } from '../bulk/plan-report.ts';
+import { formatBytes, keyArgument } from '../escaping.ts';
 import { summaryText } from './lines.ts';
 import { countRevisions, describeOmissions } from './listing.ts';
 import type { Selection } from './selection.ts';
@@ -32,11 +31,6 @@ const VERDICTS: Readonly<Record<RevertVerdict, [action: string, reason?: string]
   unwritable: ['skip', 'is forbidden for this user'],
 };
 
-export interface ReportFlags extends EscapeOptions {
-  includeLeased?: true;
-  skipForbidden?: true;
-}
-
 export interface Preview {
   selection: Selection;
   check: RevertCheck;
@@ -49,7 +43,7 @@ export interface Preview {
 export async function readKeys(
   { client, clusterId }: Target,
   revision: number,
-  { checkedAt, digest, total }: RevertCheck,
+  { revision: checkedAt, digest, total }: RevertCheck,
   wanted: number,
   verdicts?: RevertVerdict[],
 ): Promise<RevertedKey[]> {
@@ -67,15 +61,14 @@ export async function readKeys(
 }
 
 /** Returns a number above 0 if the revert leaves a selected change in place that no flag has excluded. */
-export function countSkipped(check: RevertCheck, { includeLeased }: ReportFlags): number {
-  const { skipped, partial = 0, terminating = 0, leased } = check;
-  return skipped + partial + terminating + (includeLeased ? 0 : leased);
+export function countSkipped({ skipped, partial, terminating, withheld }: RevertCheck): number {
+  return skipped + partial + terminating + withheld;
 }
 
 export function headingOf({ check, selection }: Preview): string {
-  const { restores, deletes, checkedAt } = check;
-  const effect = outcomeText(restores + deletes, 'restored', deletes, 'would be ');
-  return `Reverting ${describeRevisions(selection)}: ${effect}, as of revision ${checkedAt}\n`;
+  const { writes, deletes, revision } = check;
+  const effect = outcomeText(writes + deletes, 'restored', deletes, 'would be ');
+  return `Reverting ${describeRevisions(selection)}: ${effect}, as of revision ${revision}\n`;
 }
 
 function describeRevisions({ revisions, spans }: Selection): string {
@@ -89,14 +82,14 @@ function describeRevisions({ revisions, spans }: Selection): string {
 }
 
 /** Lists the first of `total` keys. */
-export function keyList(keys: readonly RevertedKey[], total: number, flags: ReportFlags): string {
+export function keyList(keys: readonly RevertedKey[], total: number, flags: PlanFlags): string {
   const more = total - keys.length;
   const end = more > 0 ? `  … and ${more} more; --dry-run lists all\n` : '';
   return keys.map((key) => keyLine(key, flags)).join('') + end;
 }
 
 /** Lists the keys that have changed again after the outcome, because the one that matters may be among them. */
-export function skippedText({ check, keys }: Preview, flags: ReportFlags): string {
+export function skippedText({ check, keys }: Preview, flags: PlanFlags): string {
   if (check.skipped === 0) return '';
   const list = keyList(keys.filter(isSkipped), check.skipped, flags);
   return `Not reverted because of a later change: ${countKeys(check.skipped)}\n${list}`;
@@ -121,50 +114,15 @@ export function skippedAdvice({ keys }: Preview, again: string): string {
 }
 
 /** `isPreview` means that the user can still change the command. */
-export function notesOf(preview: Preview, flags: ReportFlags, isPreview = false): string {
+export function notesOf(preview: Preview, flags: PlanFlags, isPreview = false): string {
   const { check, selection, notices } = preview;
-  const notes: [count: number | undefined, text: string][] = [
-    [check.deletes, 'This deletes % that these revisions created.'],
-    [
-      isPreview ? check.skipped : 0,
-      'This skips % with a later change. To revert one too, add --overwrite KEY.',
-    ],
-    [
-      check.unchecked,
-      'Not checked: whether a client deleted % again on purpose, because the later history is too large or cannot be read.',
-    ],
-    [(check.changedAgain ?? 0) - check.skipped, 'This overwrites a later change of %.'],
-    [check.partial, 'Only partly reverted, because of a change between the selected ones: %.'],
-    [
-      flags.includeLeased ? 0 : check.leased,
-      'This skips % with a lease. Add --include-leased to revert such keys too.',
-    ],
-    [
-      check.permanent,
-      'The lease of % is gone or cannot be attached, so such keys will never expire.',
-    ],
-    [
-      check.unwritable,
-      flags.skipForbidden
-        ? 'Left out % that this user may not write.'
-        : 'This user may not write %. Add --skip-forbidden to revert only the others.',
-    ],
-    [
-      check.terminating,
-      'This skips % that Kubernetes had marked for deletion. Recover such objects with raftdeck keys manifests.',
-    ],
-    [
-      check.maybeTerminating,
-      'Warning: Kubernetes may have marked the encrypted value of % for deletion. raftdeck keys manifests is safer.',
-    ],
-    [check.same, 'Already as before these revisions: %.'],
-    [
-      selection.deletesAfterCreating ? check.same : 0,
-      'A key stays deleted if its creation is selected too. To restore such keys, add --deleted.',
-    ],
-  ];
+  // The outcome lists the keys that have changed again.
+  const listed = isPreview ? {} : { skipped: 0, changedAgain: check.changedAgain - check.skipped };
   return [
-    ...notes.map(([count, text]) => (count ? `${text.replace('%', countKeys(count))}\n` : '')),
+    noticesOf('revert', { ...check, ...listed }, flags),
+    selection.deletesAfterCreating && check.same > 0
+      ? 'A key stays deleted if its creation is selected too. To restore such keys, add --deleted.\n'
+      : '',
     describeUnmatched(selection),
     describeFilteredLines(selection),
     describeOmissions(selection.omissions),
@@ -173,18 +131,10 @@ export function notesOf(preview: Preview, flags: ReportFlags, isPreview = false)
   ].join('');
 }
 
-export function previewJson(preview: Preview): string {
-  const { check, keys } = preview;
-  const { restores, deletes, checkedAt: revision } = check;
-  return jsonLine({
-    dryRun: true,
-    revision,
-    restores,
-    deletes,
-    ...outcomeDetails(preview),
-    keys: keys.map(keyJson),
-    ...forbiddenJson(check),
-  });
+export function previewJson(preview: Preview): object {
+  const { writes: restores, deletes, revision } = preview.check;
+  const keys = preview.keys.map(keyJson);
+  return { revision, restores, deletes, ...outcomeDetails(preview), keys };
 }
 
 /** Returns the fields that --json has both for a dry run and for an outcome. */
@@ -209,7 +159,7 @@ function isSkipped({ verdict }: RevertedKey): boolean {
   return verdict === 'skipped';
 }
 
-function keyLine(one: RevertedKey, flags: ReportFlags): string {
+function keyLine(one: RevertedKey, flags: PlanFlags): string {
   const { key, verdict, ifOverwritten, summary, losesLease } = one;
   const [action, reason] = VERDICTS[verdict];
   const effect = ifOverwritten === 'delete' ? 'delete it' : summary && summaryText(summary);

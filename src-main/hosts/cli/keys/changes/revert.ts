@@ -11,10 +11,10 @@ import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
 import { cutItems } from '../../output/terminal.ts';
 import { readAtMost } from '../../read-input.ts';
 import { type ClusterFlags, type Target, withCluster } from '../../target/cluster.ts';
-import { reportDenial, requirePermitted } from '../bulk/denied-plan.ts';
-import { countKeys, type OperationPlan, runOperation } from '../bulk/operation.ts';
-import { StatusLine } from '../bulk/status-line.ts';
-import { formatBytes, parseArgument } from '../escaping.ts';
+import { requirePermitted } from '../bulk/denied-plan.ts';
+import { type OperationPlan, runOperation } from '../bulk/operation.ts';
+import { type PlanFlags, printDryRun, readPreview, rulesOf } from '../bulk/plan-report.ts';
+import { formatBytes } from '../escaping.ts';
 import { warnOfStore } from '../kubernetes-warning.ts';
 import { mismatch } from './line-keys.ts';
 import { mayLackChanges } from './listing.ts';
@@ -46,13 +46,10 @@ const OTHERS_TIMEOUT_MS = 10_000;
 const OTHERS_UNCHECKED =
   'The search for related changes that are not selected has not finished. To wait for it, use --dry-run.\n';
 
-export interface RevertFlags extends ClusterFlags, FilterFlags {
+export interface RevertFlags extends ClusterFlags, FilterFlags, PlanFlags {
   prefix?: string;
-  includeLeased?: true;
   overwrite?: string[];
-  dryRun?: true;
   yes?: true;
-  json?: true;
 }
 
 type RevertInput = StreamInput<'history.revertCheck'>;
@@ -64,7 +61,8 @@ export async function revertChanges(
 ): Promise<number> {
   // The largest selection needs about 200 MB, and by default V8 lets a busy heap grow to four times that.
   setFlagsFromString('--heap-growing-percent=50');
-  const overwrites = (flags.overwrite ?? []).map((word) => parseArgument(word, flags));
+  const rules = rulesOf(flags);
+  const { except: overwrites = [] } = rules;
   const { spans, lines } = await readRevisions(args);
   const query = queryOf(flags.prefix, spans, flags);
   const isUnfiltered = [
@@ -89,24 +87,24 @@ export async function revertChanges(
     if (isUnfiltered) requireMatched(selection, lines);
     warnOfStore(kubernetes ?? null, [affectedBy(selection)], output);
     const skipsTerminating = kubernetes !== null;
-    const input = { ...inputOf(target, selection, flags), overwrites, skipsTerminating };
+    const input = { ...inputOf(target, selection), rules: { ...rules, skipsTerminating } };
     const otherChanges = describeOtherChanges(target, selection, flags, lines.size > 0);
     // The selection has replaced the lines, which are as large.
     lines.clear();
-    const found = await readPreview(target, input, otherChanges, flags, output);
+    const found = await readKeysAndNotices(target, input, otherChanges, flags, output);
     const preview: Preview = { ...found, selection };
-    if (flags.dryRun) return printDryRun(preview, flags, output);
+    if (flags.dryRun) return printPreview(preview, flags, output);
     const { check } = preview;
     if (check.denial !== undefined) output.err(notesOf(preview, flags));
     requirePermitted(check);
-    const needsConsent = check.restores + check.deletes > 0 && !flags.yes;
+    const needsConsent = check.writes + check.deletes > 0 && !flags.yes;
     if (needsConsent) await confirmRevert(target, preview, isPiped, flags, output);
     else output.err(notesOf(preview, flags));
     return run(target, input, preview, flags, output);
   });
 }
 
-async function readPreview(
+async function readKeysAndNotices(
   target: Target,
   input: RevertInput,
   otherChanges: Promise<string>,
@@ -114,10 +112,9 @@ async function readPreview(
   output: Output,
 ): Promise<Pick<Preview, 'check' | 'keys' | 'notices'>> {
   const othersDeadlineMs = performance.now() + OTHERS_TIMEOUT_MS;
-  const check = await checked(target, input, output);
+  const check = await readPreview(target, 'history.revertCheck', input, output);
   requireNoIntermediate(check, flags);
-  const { overwrites = [] } = input;
-  const changedAgain = check.changedAgain ?? 0;
+  const [overwrites, { changedAgain }] = [input.rules?.except ?? [], check];
   // Only the complete list can show that a named key is not in it.
   const named = overwrites.length > 0 ? changedAgain : Math.min(changedAgain, MAX_CHANGED_KEYS);
   const keys = await readKeys(target, input.revision, check, flags.dryRun ? check.total : named);
@@ -146,13 +143,13 @@ async function run(
 ): Promise<number> {
   const { check, selection } = preview;
   const plan: OperationPlan = {
-    total: check.restores + check.deletes,
+    total: check.writes + check.deletes,
     places: 1,
     done: 'reverted',
-    skipped: countSkipped(check, flags),
+    skipped: countSkipped(check),
     details: outcomeDetails(preview),
   };
-  const checkedInput = { ...input, checkedAt: check.checkedAt, digest: check.digest };
+  const checkedInput = { ...input, checkedAt: check.revision, digest: check.digest };
   const code = await runOperation(target, 'history.revert', checkedInput, plan, flags, output);
   output.err(cutItems(skippedText(preview, flags), process.stderr));
   output.err(skippedAdvice(preview, target.again));
@@ -179,44 +176,8 @@ function affectedBy({ filter, revisions, spans }: Selection): AffectedKeys {
   return areNamed ? { keys: revisions.flatMap(({ keys }) => keys) } : filter;
 }
 
-/** Applies the same rules as the window's dialog. */
-function inputOf(
-  { clusterId }: Target,
-  { filter, revisions, spans }: Selection,
-  flags: RevertFlags,
-): RevertInput {
-  return {
-    clusterId,
-    filter,
-    revision: revisions[0].revision,
-    selection: revisions,
-    spans,
-    includesLeased: flags.includeLeased === true,
-    skipsUnwritable: flags.skipForbidden === true,
-  };
-}
-
-async function checked(
-  { client }: Target,
-  input: RevertInput,
-  output: Output,
-): Promise<RevertCheck> {
-  const status = new StatusLine(output);
-  let check: RevertCheck | undefined;
-  try {
-    await client.follow('history.revertCheck', input, (item) => {
-      check = item;
-      status.show(`Checking ${countKeys(item.total)}`, item.scanned, item.total);
-      return false;
-    });
-  } finally {
-    status.clear();
-  }
-  if (check?.isDone) return check;
-  throw new CodedError<ContractErrorCode>(
-    'Unavailable',
-    'the preview ended before it was complete',
-  );
+function inputOf({ clusterId }: Target, { filter, revisions, spans }: Selection): RevertInput {
+  return { clusterId, filter, revision: revisions[0].revision, selection: revisions, spans };
 }
 
 /** It is no error, because a repeated command finds that the key already has its previous value. */
@@ -235,13 +196,14 @@ function describeUnused(
     .join('');
 }
 
-function printDryRun(preview: Preview, flags: RevertFlags, output: Output): number {
+function printPreview(preview: Preview, flags: RevertFlags, output: Output): number {
   // The notes count the keys that stay as they are.
   const keys = preview.keys.filter(({ verdict }) => !process.stdout.isTTY || verdict !== 'same');
-  const text = () =>
-    cutItems(headingOf(preview) + keyList(keys, keys.length, flags), process.stdout);
-  output.out(flags.json ? previewJson(preview) : text());
-  output.err(notesOf(preview, flags, true));
-  reportDenial(preview.check, flags, output);
+  const text = flags.json ? '' : headingOf(preview) + keyList(keys, keys.length, flags);
+  try {
+    printDryRun(preview.check, { json: previewJson(preview), text }, flags, output);
+  } finally {
+    output.err(notesOf(preview, flags, true));
+  }
   return EXIT_OK;
 }

@@ -7,10 +7,12 @@ import { CodedError } from '#base/errors.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import type { KeyChange, SaveResult } from '#contract/keys/save.ts';
+import { hexToLease } from '#contract/leases/lease-id.ts';
 import { EXIT_FAILURE, type Output } from '#hosts/cli/output/output.ts';
 import * as targets from '#hosts/cli/target/cluster.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
+import { compareHandlers } from '#services/compare/handlers.ts';
 import { historyHandlers } from '#services/history/handlers.ts';
 import { ListCache } from '#services/history/net/list-cache.ts';
 import { PreviewedKeys } from '#services/history/previewed-keys.ts';
@@ -21,9 +23,11 @@ import * as reader from '#services/keys/files/file-reader.ts';
 import { readKeyFile } from '#services/keys/files/read-file.ts';
 import type { OpenCopy } from '#services/keys/revisions/replay-policy.ts';
 import { saveChanges } from '#services/keys/save-changes.ts';
+import { UsableLeases } from '#services/keys/usable-leases.ts';
 import type { StreamSink, StreamSource } from '#services/session/stream.ts';
 import { copyAsIfKilled } from '#services/testing/bulk.ts';
 import { remoteError } from '#services/testing/remote-error.ts';
+import { ValueDecoder } from '#services/values/value-decoder.ts';
 import { reach } from './branches.ts';
 
 const UNKNOWN_ROLE = { kind: 'unknown' };
@@ -50,6 +54,7 @@ export class Terminal {
   #bulk: BulkOperations;
   readonly #storage: { openCopy: OpenCopy };
   readonly #previewed = new PreviewedKeys();
+  readonly #values = new ValueDecoder(null);
   readonly #services = () =>
     ({
       etcd: this.#etcd,
@@ -60,16 +65,25 @@ export class Terminal {
       lists: new ListCache(),
       access: { current: async () => UNKNOWN_ROLE, fresh: async () => UNKNOWN_ROLE },
       previewed: this.#previewed,
+      values: this.#values,
+      monitor: { availability: () => 'available' },
+      description: {},
       name: 'c',
     }) as never;
-  readonly #bulkHandlers = bulkHandlers(this.#services, this.#services) as unknown as Handlers;
-  readonly #streams = {
-    ...this.#bulkHandlers.streams,
-    ...(historyHandlers(this.#services) as unknown as Handlers).streams,
-  };
+  readonly #handlers = [bulkHandlers, historyHandlers, compareHandlers].map(
+    (create) => create(this.#services, this.#services) as unknown as Handlers,
+  );
+  readonly #calls: Handlers['calls'] = Object.assign(
+    { 'leases.ttl': ({ id }: { id: string }) => this.#readLease(hexToLease(id)) },
+    ...this.#handlers.map(({ calls }) => calls),
+  );
+  readonly #streams: Handlers['streams'] = Object.assign(
+    {},
+    ...this.#handlers.map(({ streams }) => streams),
+  );
   readonly #client = {
     call: async (name: string, input: unknown) =>
-      this.#bulkHandlers.calls[name]?.(input, { signal: new AbortController().signal }),
+      this.#calls[name]?.(input, { signal: new AbortController().signal }),
     follow: this.#follow.bind(this),
   } as unknown as ContractClient;
   readonly #spies = [
@@ -145,11 +159,21 @@ export class Terminal {
     rmSync(this.scratch, { recursive: true, force: true });
   }
 
+  async #readLease(id: bigint): Promise<object | null> {
+    const leases = new UsableLeases(this.#etcd);
+    await leases.read([id]);
+    return leases.has(id) ? {} : null;
+  }
+
   async #follow(name: string, input: unknown, take: (item: unknown) => unknown): Promise<void> {
     let source: StreamSource | undefined;
     await new Promise<void>((resolve, reject) => {
       const opened = this.#streams[name]?.open(input, {
-        push: (item) => take(item) === true && resolve(),
+        push: (item) => {
+          const isLast = take(item);
+          if (isLast instanceof Promise) isLast.then((stops) => stops && resolve(), reject);
+          else if (isLast === true) resolve();
+        },
         end: (error) => (error === undefined ? resolve() : reject(error)),
       });
       Promise.resolve(opened).then((one) => {

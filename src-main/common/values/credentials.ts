@@ -3,18 +3,18 @@ import { displayBytes, utf8Decode } from '../escapes.ts';
 import { unescapedSpellings } from './json-strings.ts';
 
 const WORDS =
-  'passw(?:or)?d|passphrase|requirepass|masterauth|pwd|secret|token|credential|(?:api|access|account|master|private|signing|encryption)[-_./]?key';
+  'passw(?:or)?d(?!_encryption)|passphrase|requirepass|masterauth|pwd|secret|token(?!iz)|credential|(?:api|access|account|master|private|signing|encryption)[-_./]?key';
 /** Password, passcode, key (two spellings), private key, token and credential, in simplified and traditional Chinese. */
 const CHINESE_WORDS = '密[码碼]|口令|[密秘私金][钥鑰]|令牌|權杖|[凭憑][证證据據]';
 const IN_NAME = new RegExp(`${WORDS}|${CHINESE_WORDS}|(?:^|[-_./])pass$|[-_.]key$`, 'i');
-/** A boolean, or a number that is too short for a credential. */
-const TRIVIAL = '(?:true|false|on|off|yes|no|null|\\d{1,5}[a-z]{0,2})';
+/** A boolean, or a number that is too short or too round for a credential, with its unit. */
+const TRIVIAL = '(?:true|false|on|off|yes|no|null|\\d{1,5}(?:000)?(?:ms|[smhd]|[kmg][bi]?)?)';
 const TRIVIAL_VALUE = new RegExp(`^(?:${TRIVIAL}|.?)$`, 'i');
 const TRIVIAL_TEXT = new RegExp(`^${TRIVIAL}\\s*$`, 'i');
 /** An optional quote, which may be escaped. */
 const QUOTE = String.raw`(?:\\?["'])?`;
-/** The rest of a field with a trivial value, up to the end of that value. A name with digits may be a credential itself. */
-const TRIVIAL_FIELD = String.raw`[a-z_-]{0,100}${QUOTE} *[:=>：＝] *${QUOTE}${TRIVIAL}${QUOTE}(?:[,;]? *(?![^\r\n])|,[ "\\]|\\n| *\}|</| #)`;
+/** The rest of a field with a trivial or empty value, up to the end of that value. A name with digits may be a credential itself. */
+const TRIVIAL_FIELD = String.raw`[a-z_-]{0,100}${QUOTE} *[:=>：＝] *(?:${QUOTE}${TRIVIAL}${QUOTE}|\{\}|\[\])(?:[,;]? *(?![^\r\n])|,[ "\\]|\\n| *\}|</| #)`;
 /** An address without a query or a path that could be a token, a file, and a reference to a variable. */
 const PLAIN_VALUE =
   /^["']?(?:https?:\/\/[\w.:-]+(?:\/[a-z._-]*|\/v\d)*|(?:\/[a-z\d._-]+){2,}|\$\{\w+\}|\$[A-Z_]+|[\d.]+:\d+)["']?$/;
@@ -25,7 +25,7 @@ const MENTION_IN_PATH = new RegExp(`${HINTS}(?:$|[.[])`, 'i');
 const SETTING_NAME =
   /(?:type|kind|mode|method|provider|backend|driver|mechanism|scheme|strategy|algorithm|header|issuer|audience|realm|scopes?|roles?|user|name|host|domain|ur[il]|endpoint|path|file|image|version|level|policy|site|timeout|ttl|enabled)$/i;
 /** The start of a value that is not trivial, a file, a variable or a block. */
-const NOT_PLAIN = `(?!["']?(?:${TRIVIAL}(?![^\\s"',;}])|/[a-z]+/|\\$\\{))[^\\s{]`;
+const NOT_PLAIN = `(?!["']?(?:${TRIVIAL}(?![^\\s"',;}])|/[a-z]+/|\\$\\{|\\[\\]))[^\\s{]`;
 const MENTIONS_IN_TEXT = [
   // A word with a value after it, unless it is in a sentence or ends the path of a URL.
   new RegExp(

@@ -25,7 +25,9 @@ const WORD = new RegExp(String.raw`[A-Za-z\d]+(?:${SYMBOLS}[A-Za-z\d]+)*`, 'g');
 const NAMED_TEXT = /^\s*(?:\{\s*["}]|\[\s*[[{"]|\S*\s*$)/;
 /** A line with a field or an item of YAML or TOML, or with a variable. The names in INI and properties may be users. */
 const NAMED_LINE =
-  /^[ \t]*(?:- |(?:"[^"\n]*"|\S+):[ \t]|[\w."-]+ += ["'[{]|"[^"\n]*",?\s*$|(?:export )?[A-Z][A-Z\d_]*=)/;
+  /^[ \t]*(?:- |(?:"[^"\n]*"|\S+):[ \t]|[\w."-]+ += ["'[{]|(?<![ \t])[\w.-]+="[^"]*"\s*$|["'][^"']*["'],?\s*$|(?:export )?[A-Z][A-Z\d_]*=)/;
+/** A user with a password and roles, as Jetty and Shiro write it. It resembles a named line. */
+const USER_LINE = /^\S{1,100} *[:=] *[^\s,"'[{]+(?:, *[a-z_-]+)+\s*$/;
 /** The characters that join the words of a token in base64. */
 const JOINER = /^[+/._-]{1,2}$/;
 const PARTS = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+/g;
@@ -93,7 +95,7 @@ export function isNamedText(value: string): boolean {
 }
 
 export function isNamedLine(line: string): boolean {
-  return NAMED_LINE.test(line);
+  return NAMED_LINE.test(line) && !USER_LINE.test(line);
 }
 
 function matchPlaces(text: string): RegExpExecArray[] {

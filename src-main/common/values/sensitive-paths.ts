@@ -67,7 +67,8 @@ function findOwnName(
 
 /** Returns the value if it can clear a sensitive name, as in `max_tokens: 4096`, and otherwise an empty text. */
 export function trivialValueOf(node: ValueNode): string {
-  const value = isScalar(node) ? unquote(node.value) : '';
+  if (!isScalar(node)) return node.children.length === 0 ? ' {}' : '';
+  const value = unquote(node.value);
   return isTrivial(value) ? ` ${value}` : '';
 }
 

@@ -31,7 +31,7 @@ import { MASKED } from './summary-sizes.ts';
 import { type Difference, isInPlace, listDifferences } from './tree/differences.ts';
 import { hasFieldNames, readTrees, type ValueTree } from './tree/read.ts';
 import { LINE_FIELD, readExactLines, readLines } from './tree/read-lines.ts';
-import { type Field, printNode } from './tree/tree.ts';
+import { type Field, printNode, type ValueNode } from './tree/tree.ts';
 
 const MAX_CHARS = 120;
 /** The widest row has no space for more changes after its first. */
@@ -112,9 +112,11 @@ function hasNames(
   { trees: [{ format }] }: Comparison,
 ): boolean {
   if (isComment) return false;
-  if (format !== 'lines' && format !== 'settings') return true;
-  const nodes = [from, to].flatMap((field) => field?.node ?? []);
-  return nodes.every(({ name, value }) => isNamedLine(name ? `${name}=${value}` : value));
+  const lineOf = ({ name, value, isQuoted, indent = '' }: ValueNode): string => {
+    if (format === 'lines') return indent + value;
+    return format === 'settings' ? `${name}=${value}` : `name: ${isQuoted ? '""' : value}`;
+  };
+  return [from, to].every((field) => field === undefined || isNamedLine(lineOf(field.node)));
 }
 
 /** A move can come with hundreds of others, and many programs update a timestamp with every write. */

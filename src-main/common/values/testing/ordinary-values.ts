@@ -44,6 +44,7 @@ const apisix = ({ n, hex, uuid, snowflake, ip, commit, pod, nanoid }: Ids): Valu
   '/apisix/routes/4': json({ plugins: { 'limit-count': { count: n, key: 'remote_addr' } } }),
   '/apisix/routes/5': json({ plugins: { 'ai-proxy': { options: { max_tokens: n } } } }),
   '/apisix/routes/6': json({ plugins: { 'proxy-rewrite': { uri: `/assets/${hex(20)}/app.js` } } }),
+  '/apisix/routes/7': json({ plugins: { 'key-auth': {} }, upstream_id: hex(20) }),
   '/apisix/upstreams/1': json({ nodes: { [`${ip}:8080`]: 1 }, pass_host: 'pass', id: snowflake }),
   '/apisix/upstreams/2': json({ nodes: [{ host: `web-${pod}.shop.svc`, port: 80, weight: n }] }),
   '/apisix/upstreams/3': json({ discovery_type: 'nacos', discovery_args: { namespace_id: uuid } }),
@@ -70,7 +71,10 @@ const patroni = ({ n, snowflake, ip, pod, hex, instance }: Ids): Values => ({
   '/service/shop/history': json([[1, 50_331_808, 'no recovery target specified', `pg-${pod}`]]),
   '/service/shop/failover': json({ leader: instance, member: `pg-${pod}` }),
   '/service/shop/failsafe': json({ [`pg-${pod}`]: `http://${ip}:8008/patroni` }),
-  '/service/shop/config': json({ ttl: 30, postgresql: { parameters: { max_connections: n } } }),
+  '/service/shop/config': json({
+    ttl: 30,
+    postgresql: { parameters: { max_connections: n, password_encryption: 'scram-sha-256' } },
+  }),
   '/service/shop/backup': json({ label: `base_${hex(24).toUpperCase()}`, lsn: '0/3000148' }),
   '/service/shop/standby.yaml': yaml({ standby_cluster: { host: `pg.${hex(12)}.rds.test` } }),
 });
@@ -160,6 +164,8 @@ const releases = (ids: Ids): Values => {
     '/releases/web/machine': json({ ami: `ami-0${hex(16)}`, zone: 'Z08471632M8K1QJ5XW0PL' }),
     '/releases/web/artifact': json({ md5: hex(32), etag: `"${hex(32)}-4"`, versionId: ksuid }),
     '/releases/web/values.yaml': yaml({ image: { digest }, commit, replicas: n }),
+    '/releases/web/chart.yaml': `imagePullSecrets: []\ntag: ${hex(24)}\n`,
+    '/releases/web/short.toml': `commit="${commit}"\nall=[\n  '${commit}',\n]\n`,
     '/releases/web/history.yaml': yaml({ commits: [commit, hex(40)] }),
     '/releases/web/steps.yaml': `# Written by CI\n---\n${yaml([{ run: ulid, on: instance }])}`,
     '/releases/web/flux.yaml': yaml({ revision: `main@sha1:${commit}`, notes: 'One.\nTwo.\n' }),
@@ -174,6 +180,7 @@ const limits = ({ n }: Ids): Values => {
   const isOn = n % 2 === 0;
   return {
     '/llm/chat': json({ max_tokens: n }),
+    '/llm/large': json({ tokenizer: 'cl100k_base', max_tokens: 1_000 * n }),
     '/llm/chat.json': json({ model: 'small', maxTokens: n, temperature: 0.2 }, null, 2),
     '/llm/chat.yaml': yaml({ max_tokens: n, stream: true }),
     '/llm/chat.toml': toml({ limits: { tokens_per_minute: n, token_ttl: '30s' } }),

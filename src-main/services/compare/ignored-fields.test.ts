@@ -56,6 +56,8 @@ it('offers the differing fields, but no name that the row masks', () => {
     'up.id',
     'at',
   ]);
+  const many = (n: number) => ({ a: n, b: n, c: n, d: n, e: n, update_time: 1_798_521_290 + n });
+  expect(offered(many(1), many(2))).toEqual(Object.keys(many(1)));
   const withToken = (n: number) => ({ passwords: { marzipan: `planted-${n}` }, at: n });
   expect(offered(withToken(1), withToken(2))).toEqual(['at']);
 });

@@ -22,6 +22,8 @@ import type { Difference, MergeBatch } from './merge.ts';
 
 /** Other requests run after this many bytes have been parsed. */
 const BYTES_PER_TICK = 64 * 1024;
+/** More items would not fit into the menu. */
+const MAX_OFFERED_FIELDS = 16;
 
 interface Versions {
   texts: readonly [left: string, right: string];
@@ -51,8 +53,8 @@ export async function* withoutIgnored<R extends StoredValue>(
 }
 
 /**
- * Returns the fields that a row offers to ignore. A path keeps only the names that the row's summary shows, because a
- * name can be a credential too.
+ * Returns the fields that a row offers to ignore. A name can be a credential too, so a path keeps only the names that
+ * the row's summary shows. A summary has room for few changes, so it need not show a plain name at the top level.
  */
 export function listIgnorableFields(
   values: readonly [left: Uint8Array, right: Uint8Array],
@@ -63,9 +65,10 @@ export function listIgnorableFields(
   const paths = listDifferences(...versions.trees).flatMap(({ from, to }) => {
     const names = namesOf((from ?? to) as Field);
     const lastHidden = names.findLastIndex((name) => !new SummarySearch(name).isInSummary(summary));
-    return names.slice(lastHidden + 1).join('.') || [];
+    const isPlainName = names.length === 1 && !summary.isMasked && /^[\p{L}_-]+$/u.test(`${names}`);
+    return (isPlainName ? names : names.slice(lastHidden + 1)).join('.') || [];
   });
-  return [...new Set(paths)];
+  return [...new Set(paths)].slice(0, MAX_OFFERED_FIELDS);
 }
 
 function differsOnlyIn(fields: readonly string[], left: StoredValue, right: StoredValue): boolean {

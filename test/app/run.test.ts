@@ -81,13 +81,20 @@ describe('raftdeck run', () => {
     expect((await run.exit).signal).toBe('SIGKILL');
   });
 
-  it.runIf(has('etcdctl'))('passes TLS and node flags, and only the chosen variables', async () => {
-    const script = 'etcdctl --endpoints "$URL" put a 123456789 2>&1; echo "$AT" "$URL"';
-    const flags = ['--tls', '--env', 'URL,ETCDCTL_CACERT', '--env', 'AT={port}'];
-    const command = ['run', ...flags, '--node-flag', 'max-request-bytes=8', 'sh', '-c', script];
-    const { stdout } = await raftdeck(command, { ETCDCTL_ENDPOINTS: 'inherited' }).exit;
-    expect(stdout).toMatch(/request is too large\n(\d+) https:\/\/127.0.0.1:\1\n$/);
-  });
+  it.runIf(has('etcdctl'))(
+    'passes TLS and node flags, only the chosen variables, and no login of another cluster',
+    async () => {
+      const script =
+        'etcdctl --endpoints "$URL" put a 123456789 2>&1; echo "$AT" "$URL$ETCDCTL_USER"';
+      const flags = ['--tls', '--env', 'URL,ETCDCTL_CACERT', '--env', 'AT={port}'];
+      const command = ['run', ...flags, '--node-flag', 'max-request-bytes=8', 'sh', '-c', script];
+      const { stdout } = await raftdeck(command, {
+        ETCDCTL_ENDPOINTS: 'inherited',
+        ETCDCTL_USER: 'root:planted',
+      }).exit;
+      expect(stdout).toMatch(/request is too large\n(\d+) https:\/\/127.0.0.1:\1\n$/);
+    },
+  );
 
   it.runIf(has('etcdctl'))('keeps the data of a failed command only', async () => {
     const TMPDIR = await tempDir();

@@ -15,6 +15,7 @@ import { shellQuote } from '../environment.ts';
 import type { Output } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';
 import { CLUSTER_VARIABLE } from '../target/default-cluster.ts';
+import { withoutBoundLogin } from '../target/login.ts';
 import { withChildCommand } from './child-command.ts';
 import { CONTROL_VARIABLE, serveControl } from './run-control.ts';
 
@@ -43,7 +44,7 @@ export function runCommand(
       const control = await serveControl(cluster);
       // This process may be killed before it can report the command's pid.
       await cluster.guard(`${CONTROL_VARIABLE}=${control}`);
-      const env = { ...process.env };
+      const env = withoutBoundLogin(process.env);
       // These take precedence over the addresses that the command gets.
       delete env[CLUSTER_VARIABLE];
       delete env.ETCDCTL_DISCOVERY_SRV;

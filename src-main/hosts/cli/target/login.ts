@@ -120,6 +120,11 @@ export async function applicableEnv(
   return without(kept, LOGIN_VARIABLES);
 }
 
+/** Returns the environment for a new cluster, which no variable can name yet. */
+export function withoutBoundLogin(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return without(env, namesAnyCluster(env) ? LOGIN_VARIABLES : []);
+}
+
 function without(env: NodeJS.ProcessEnv, names: readonly string[]): NodeJS.ProcessEnv {
   const kept = { ...env };
   for (const name of names) delete kept[`ETCDCTL_${name}`];

@@ -32,7 +32,7 @@ test('compares small databases even if the sample has used up the time', async (
     observations: () => ({ members: nodes }),
     recordComparison: async (result: unknown) => recorded.push(result),
   };
-  const cluster = { monitor, etcd: { openChannel }, times: { clock } };
+  const cluster = { monitor, etcd: { openChannel }, times: { clock }, equipped: async () => {} };
   const { calls } = diagnosisHandlers(() => cluster as never);
   const { signal } = new AbortController();
   const input = { clusterId: 'prod', depth: 'full', withinMs: 17_000 } as const;

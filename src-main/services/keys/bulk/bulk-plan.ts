@@ -130,7 +130,7 @@ export async function* checkBulk(
     for (const planned of page.keys) {
       const { row, target, verdict } = planned;
       totals.scanned += 1;
-      unseen.delete(nameOf(row.key));
+      if (unseen.size > 0) unseen.delete(nameOf(row.key));
       if (target && 'to' in action && lacksSeparator(action, target)) totals.unjoined ??= target;
       if (isWrite(verdict) && row.modRevision > matchedAt) {
         totals.skipped += 1;
@@ -273,9 +273,9 @@ class Planner {
       const isTaken = present !== null && this.#covers(target);
       const rules = isTaken ? { ...this.#rules, overwrite: false } : this.#rules;
       const source = { value: row.value, isLeased: row.lease !== 0n };
-      const decision =
+      const { verdict, lease, needsConsent } =
         action.kind === 'move' ? planMove(row, present, rules) : planWrite(source, present, rules);
-      return { row, target, present, ...decision };
+      return { row, target, present, verdict, lease, needsConsent };
     });
   }
 }
@@ -296,7 +296,7 @@ export function namedKeys(scope: BulkScope): Set<string> {
 export function scopeTest(scope: BulkScope): (key: Buffer) => boolean {
   const named = namedKeys(scope);
   const pieces = piecesOf(scope);
-  return (key) => named.has(nameOf(key)) || pieces.some((piece) => isIn(key, piece));
+  return (key) => pieces.some((piece) => isIn(key, piece)) || named.has(nameOf(key));
 }
 
 /** Yields the existing keys of a scope page by page, at one revision. */
@@ -405,10 +405,11 @@ function checkAction(action: BulkAction): void {
 }
 
 /** A moved key is still the same key, so it takes its lease along. Its source is deleted even if the values are equal. */
-function planMove(row: KeyValue, present: KeyValue | null, rules: KeptRules): Decision {
+function planMove(row: KeyValue, present: KeyValue | null, rules: KeptRules): Required<Decision> {
   const facts = { hadLease: false, liveLease: row.lease, currentLease: present?.lease ?? 0n };
   const { lease, needsConsent } = writtenLease(facts);
-  return { lease, verdict: decide({ write: present ? 'change' : 'add', needsConsent }, rules) };
+  const verdict = decide({ write: present ? 'change' : 'add', needsConsent }, rules);
+  return { verdict, needsConsent, lease };
 }
 
 function stays(row: KeyValue, verdict: PlannedRow['verdict']): PlannedRow {

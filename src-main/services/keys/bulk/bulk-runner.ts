@@ -198,11 +198,12 @@ class BulkRun {
 
   #requireNamed(round: readonly PendingAttempt[]): void {
     const { isNamed = () => true } = this.#options;
-    const changes = round.flatMap(({ steps }) => steps.flatMap((step) => step.changes));
-    const stray = changes.find((change) => change.put !== 'stays' && !isNamed(change));
-    if (stray === undefined) return;
-    const message = keysMessage('unnamedKey', { key: displayBytes(stray.key) });
-    throw failure('Internal', message, keysMessage('unnamedKeyHint'));
+    for (const { changes } of round.flatMap(({ steps }) => steps)) {
+      const stray = changes.find((change) => change.put !== 'stays' && !isNamed(change));
+      if (stray === undefined) continue;
+      const message = keysMessage('unnamedKey', { key: displayBytes(stray.key) });
+      throw failure('Internal', message, keysMessage('unnamedKeyHint'));
+    }
   }
 
   async #writeRound(pending: PendingWrites, round: readonly PendingAttempt[]): Promise<void> {

@@ -1,5 +1,5 @@
 /** Derives from an operation's journal the rules that it was started with, and the keys that it may write. */
-import { startsWith } from '#base/bytes.ts';
+import { equalBytes, startsWith } from '#base/bytes.ts';
 import type { BulkAction } from '#contract/keys/bulk.ts';
 import type { PlanRules } from '#contract/keys/plan.ts';
 import type { BulkChange } from '../bulk-change.ts';
@@ -59,11 +59,14 @@ export function namedKeysTest(header: OperationHeader): (change: BulkChange) => 
   }
   // The operation that it undoes has expired, and only its own journal names the keys.
   if (work.kind === 'undo') return () => true;
-  const { action } = work;
-  const covers = scopeTest(work.scope);
+  const { action, scope } = work;
+  const covers = scopeTest(scope);
   if (!('to' in action)) return ({ key }) => covers(key);
+  // The usual scope is exactly the replaced prefix, which saves building the source of each key.
+  const isEntire =
+    scope.kind === 'prefix' && !scope.rangeEnd && equalBytes(scope.prefix, action.from);
   const isDestination = (key: Buffer): boolean =>
     startsWith(key, action.to) &&
-    covers(Buffer.concat([action.from, key.subarray(action.to.length)]));
+    (isEntire || covers(Buffer.concat([action.from, key.subarray(action.to.length)])));
   return ({ key }) => isDestination(key) || (action.kind === 'move' && covers(key));
 }

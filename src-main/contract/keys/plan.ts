@@ -1,6 +1,6 @@
 /** The rules and the preview that every kind of bulk change has. */
 import { z } from 'zod';
-import { nonEmptyKey } from '../fields.ts';
+import { nonEmptyKey, revision } from '../fields.ts';
 import type { RoleVerdict } from '../users/users.ts';
 import type { PlanCounts } from './plan-counts.ts';
 
@@ -14,6 +14,8 @@ export const planRules = z
     overwrite: rule,
     /** Deletes the keys that the source lacks. */
     delete: rule,
+    /** For an import: the revision at which the user chose `delete`, which spares the keys written since. */
+    deleteChosenAt: revision.optional(),
     /** The keys for which `overwrite` and `delete` are inverted. A revert overwrites their later changes. */
     except: z.array(nonEmptyKey).max(MAX_EXCEPTED_KEYS).optional(),
     /** Also writes the keys that would lose a lease or not get theirs back. See `writtenLease`. */

@@ -7,8 +7,8 @@ import type { DiffFlags } from './diff.ts';
 
 const DIFF_HELP = `
 Prints one line for each key that differs: - only on the first side, + only on the second,
-~ with different values. A file is the first side, and the lines are then the changes that
-raftdeck keys import --delete would make.
+~ with different values. A file is the first side: raftdeck keys import --delete would create
+the keys with -, delete those with +, and overwrite those with ~.
 
 Examples:
   raftdeck keys diff /app/ --cluster staging --to-cluster production

@@ -76,6 +76,7 @@ async function scanExtraKeys(
   for await (const { rows } of scopeRows(etcd, { kind: 'prefix', prefix }, options, signal)) {
     for (const row of rows) {
       const [{ key }, verdict] = [row, verdictOf(row.key)];
+      if (row.modRevision > lastDeletable(rules)) continue;
       if (verdict === 'excepted' || (await fileKeys.has(key))) continue;
       if (!isExtra(row)) {
         extra.leased += 1;
@@ -105,12 +106,18 @@ export async function* deletionSteps(
     : { kind: 'keys', keys: rules.except?.filter((key) => startsWith(key, prefix)) ?? [] };
   const verdictOf = deletionVerdicts(rules);
   await using fileKeys = new FileKeys(path);
-  const work = { scope, action: { kind: 'delete' } as const, ...position };
+  const revision = Math.min(position.revision, lastDeletable(rules));
+  const work = { scope, action: { kind: 'delete' } as const, ...position, revision };
   for await (const step of bulkSteps(etcd, work, signal)) {
     const [{ key, old }] = step.changes as [BulkChange];
     const isDeleted = isExtra({ lease: leaseOf(old) }) && verdictOf(key) === 'delete';
     if (isDeleted && !(await fileKeys.has(key))) yield step;
   }
+}
+
+/** Returns the last mod revision that a deleted key may have, so that another preview adds no key to the user's choice. */
+function lastDeletable(rules: PlanRules): number {
+  return (rules.delete && rules.deleteChosenAt) || Number.POSITIVE_INFINITY;
 }
 
 function deletionVerdicts(rules: PlanRules): (key: Uint8Array) => Verdict {

@@ -69,7 +69,14 @@ type StoredWork =
       revision: number;
       fileName?: string | undefined;
       /** With it, the cursor is a key once all entries are processed. */
-      deletion?: { prefix: Uint8Array; isAll: boolean; except: Uint8Array[] } | undefined;
+      deletion?:
+        | {
+            prefix: Uint8Array;
+            isAll: boolean;
+            except: Uint8Array[];
+            chosenAt?: number | undefined;
+          }
+        | undefined;
       isConfined?: true | undefined;
     }
   | {
@@ -440,7 +447,12 @@ function copyWork(work: Work | StoredWork): Work & StoredWork {
         ...(includesLeased && { includesLeased }),
         ...(liveLeases?.length && { liveLeases }),
         ...(deletion && {
-          deletion: { prefix: deletion.prefix, isAll: deletion.isAll, except: deletion.except },
+          deletion: {
+            prefix: deletion.prefix,
+            isAll: deletion.isAll,
+            except: deletion.except,
+            chosenAt: deletion.chosenAt,
+          },
         }),
         ...(work.isConfined && { isConfined: true }),
       };

@@ -154,6 +154,21 @@ describe('key export and import', () => {
     expect(await contents()).toEqual({});
   });
 
+  it('delete no key that was created after the user chose to delete all others', async () => {
+    const put = (key: string) => etcd.put({ key: Buffer.from(key), value: Buffer.from('v') });
+    await put('/g/old');
+    const id = await stage('{"key":"/g/kept","value":"v"}');
+    const rules = { delete: true, deleteChosenAt: (await check(id, false)).revision };
+    await put('/g/later');
+    const input = { id, rules, folder: Buffer.from('/g/') };
+    const { deletes, revision } = await lastItem<ImportCheck>((sink) =>
+      bulk.checkImport(input, sink),
+    );
+    expect(deletes).toBe(1);
+    await lastItem<BulkProgress>((sink) => bulk.runImport({ ...input, revision }, sink));
+    expect(await contents()).toEqual({ '/g/kept': 'v', '/g/later': 'v' });
+  });
+
   it('distinguish an edit in the file from a conflict with a later write', async () => {
     await etcd.put({ key: Buffer.from('c/edited'), value: Buffer.from('1') });
     await etcd.put({ key: Buffer.from('c/both'), value: Buffer.from('1') });

@@ -45,7 +45,9 @@ export interface ImportWork {
   /** See StagedKeys. */
   liveLeases?: readonly bigint[] | undefined;
   except: readonly Uint8Array[];
-  deletion?: { prefix: Uint8Array; isAll: boolean; except: Uint8Array[] } | undefined;
+  deletion?:
+    | { prefix: Uint8Array; isAll: boolean; except: Uint8Array[]; chosenAt?: number | undefined }
+    | undefined;
   /** The file is matched with the prefix of `deletion`, as in file-match.ts. 0.13.0 wrote its other keys too. */
   isConfined?: true | undefined;
   revision: number;

@@ -23,7 +23,13 @@ export function rulesOf(work: Work): KeptRules {
   if (work.kind !== 'import') return {};
   const { overwrite, includesLeased, deletion, keepsLeases, isOwnPast } = work;
   const except = [...work.except, ...(deletion?.except ?? [])];
-  const rules = { overwrite, delete: deletion?.isAll, except, includesLeased };
+  const rules = {
+    overwrite,
+    delete: deletion?.isAll,
+    deleteChosenAt: deletion?.chosenAt,
+    except,
+    includesLeased,
+  };
   if ((keepsLeases ?? isOwnPast) === undefined) return rules;
   const former = { keepsLeases: keepsLeases ?? true, isOwnPast };
   return { ...rules, includesLeased: true, former };
@@ -38,10 +44,16 @@ export function toBulkAction(
 
 /** `folder` is the prefix that the file is matched with, if any. */
 export function toImportRules(
-  { overwrite = false, delete: isAll = false, except = [], includesLeased }: PlanRules,
+  {
+    overwrite = false,
+    delete: isAll = false,
+    deleteChosenAt: chosenAt,
+    except = [],
+    includesLeased,
+  }: PlanRules,
   folder: Uint8Array | undefined,
 ): Pick<ImportWork, 'overwrite' | 'except' | 'includesLeased' | 'deletion' | 'isConfined'> {
-  const deletion = folder && { prefix: folder, isAll, except: [] };
+  const deletion = folder && { prefix: folder, isAll, except: [], chosenAt };
   return { overwrite, except, includesLeased, deletion, isConfined: deletion && true };
 }
 

@@ -33,8 +33,6 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   /** The keys that the user has chosen individually, whatever the rules say. */
   readonly overwrites = new KeyChoices(() => this.rules.overwrite === true);
   readonly deletions = new KeyChoices(() => this.rules.delete === true);
-  /** The keys that the last preview has listed as only in the cluster, if those were all. */
-  #listedExtra: ReadonlySet<string> | null = null;
   /** Whether invalid entries are skipped. Otherwise a file with errors cannot be imported. */
   skipErrors = $state(false);
   /** The ID of the upload in the main process, or empty before a file is opened. */
@@ -162,7 +160,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
 
   chooseAllDeleted(isDeleted: boolean): void {
     this.deletions.clear();
-    this.setRules({ delete: isDeleted });
+    this.setRules({ delete: isDeleted, deleteChosenAt: this.preview?.revision });
   }
 
   /** Previews the file again after a change to its keys or its folder. Only the keys that were listed stay ticked. */
@@ -190,16 +188,8 @@ export class ImportRun extends ChangeRun<ImportCheck> {
     super.begin(phase);
   }
 
-  /** A key that another client has created since the user ticked all keys is not ticked. */
   protected override checked(): void {
-    const { folder, extra } = this.check ?? {};
-    const keys = extra?.sample ?? [];
-    for (const key of this.rules.delete ? keys : []) {
-      if (this.#listedExtra?.has(displayBytes(key)) === false) this.deletions.set(key, false);
-    }
-    const isComplete = extra?.count === keys.length && !extra.hasMore;
-    this.#listedExtra = isComplete ? new Set(keys.map((key) => displayBytes(key))) : null;
-    this.folder = folder;
+    this.folder = this.check?.folder;
   }
 
   protected openCheck(handlers: StreamHandlers<'keys.importCheck'>): void {

@@ -191,11 +191,12 @@ describe('an import', () => {
     run.setRules({ overwrite: true });
     checked(extraOf(a, b));
     expect([run.deletes, run.plan]).toMatchObject([1, { folder, rules: { except: [a] } }]);
+    const deleteChosenAt = run.check?.revision;
     run.chooseAllDeleted(true);
     checked({ ...extraOf(a, b), deletes: 2 });
     run.setRules({ overwrite: false });
-    checked({ ...extraOf(a, b, c), deletes: 3 });
-    expect([run.deletes, run.plan.rules]).toMatchObject([2, { delete: true, except: [c] }]);
+    checked({ ...extraOf(a, b), deletes: 2, revision: 99 });
+    expect([run.deletes, run.plan.rules]).toMatchObject([2, { delete: true, deleteChosenAt }]);
     run.typedFolder = '/wider';
     run.reread();
     checked(extraOf(a, b, c, folder));

@@ -179,7 +179,6 @@ export class Terminal {
       Promise.resolve(opened).then((one) => {
         source = one;
       }, reject);
-    });
-    source?.dispose();
+    }).finally(() => source?.dispose());
   }
 }

@@ -1,4 +1,4 @@
-<!-- The dialogs that `app.dialog` names. Each is created when it first opens, and then keeps its state. -->
+<!-- The dialogs that `app.dialog` names. A form exists only while it is open, and the others keep their state. -->
 <script lang="ts">
 import { SvelteSet } from 'svelte/reactivity';
 import { storageIdOf } from '#lib/workspace/storage-id.ts';
@@ -23,8 +23,8 @@ const isUsed = (dialog: OpenDialog): boolean => app.dialog === dialog || used.ha
 {#if isUsed('shortcuts')}<ShortcutSheet {app} />{/if}
 {#if isUsed('settings')}<SettingsDialog {app} />{/if}
 {#if isUsed('about')}<AboutDialog {app} />{/if}
-{#if isUsed('snapshot')}<OpenSnapshotDialog {app} />{/if}
-{#if isUsed('diagnostics')}<DiagnosticsDialog {app} />{/if}
+{#if app.dialog === 'snapshot'}<OpenSnapshotDialog {app} />{/if}
+{#if app.dialog === 'diagnostics'}<DiagnosticsDialog {app} />{/if}
 {#if app.dialogCluster !== null}
   {#key storageIdOf(app.dialogCluster)}<ClusterDialogs {app} cluster={app.dialogCluster} {isUsed} />{/key}
 {/if}

@@ -10,11 +10,10 @@ import { WRITE_DIALOGS } from './testing/write-dialogs.ts';
 
 /** Components that frame the dialogs in the table, or that only fill in such a frame. */
 const FRAMES = [
-  'app/clusters/ClusterFormDialog.svelte',
   'components/operations/ChangeDialog.svelte',
+  'components/overlays/FormDialog.svelte',
   'components/overlays/WriteDialog.svelte',
   'views/overview/members/MembersSection.svelte',
-  'views/users/ChangeForm.svelte',
   'views/users/index.svelte',
 ];
 
@@ -92,9 +91,7 @@ describe.each(WRITE_DIALOGS)('$report', (dialogCase) => {
 
 test('every dialog is in the table, or is known not to write', () => {
   const dialogs = readSources('src-renderer', /\.svelte$/)
-    .filter(({ text }) =>
-      /<(Dialog|WriteDialog|ChangeDialog|ChangeForm|ClusterFormDialog)\b/.test(text),
-    )
+    .filter(({ text }) => /<(Dialog|WriteDialog|ChangeDialog|FormDialog)\b/.test(text))
     .map(({ path }) => path);
   const listed = new Set([...WRITE_DIALOGS.map(({ file }) => file), ...FRAMES, ...WITHOUT_WRITE]);
   expect(dialogs.sort()).toEqual([...listed].sort());

@@ -49,7 +49,7 @@ test('a dropped archive opens frozen and read-only, and can be closed', async ({
   await expect(page.getByTestId('snapshot-problem')).toContainText('is not an etcd snapshot');
   await expectAccessible(page, 'open-snapshot-dialog');
   await screenshots(page, 'snapshot-dialog');
-  await page.getByTestId('snapshot-cancel').click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
 
   await goTo(page, 'keys');
   await drop(page, 'keys-view', 'nightly.db.gz', packed);

@@ -1,10 +1,11 @@
 <script lang="ts">
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import type { ShownCluster } from '#lib/shared-protections.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import ClusterFormDialog from './ClusterFormDialog.svelte';
 import { clusterMenuMessages } from './menu-messages.ts';
+import { shellFrame } from './shell-frame.ts';
 
 const { app, cluster }: { app: AppState; cluster: ShownCluster } = $props();
 const t = useT();
@@ -15,10 +16,9 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<ClusterFormDialog
-  {app}
-  dialog="allowWriting"
-  action="clusters.setReadOnly"
+<FormDialog
+  {...shellFrame(app, 'allowWriting')}
+  write={{ action: 'clusters.setReadOnly', clusterId: cluster.id }}
   title={t('cluster.allowTitle', { name: clusterLabel(cluster, app.i18n) })}
   testid="allow-writing"
   submitLabel={t('cluster.allowDo')}
@@ -31,4 +31,4 @@ async function submit(): Promise<void> {
   {:else}
     <p>{t('cluster.allowText')}</p>
   {/if}
-</ClusterFormDialog>
+</FormDialog>

@@ -1,18 +1,20 @@
 <script lang="ts">
+import { untrack } from 'svelte';
 import { clientHostText, DEFAULT_CLIENT_HOST } from '#common/clusters/client-host.ts';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClientHostField from './ClientHostField.svelte';
-import ClusterFormDialog from './ClusterFormDialog.svelte';
 import { clientHostProblem } from './client-host.ts';
 import { clientHostMessages } from './client-host-messages.ts';
+import { shellFrame } from './shell-frame.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const w = useMessages(clientHostMessages);
 
-let text = $state('');
 const stored = $derived(cluster.clientHost === undefined ? '' : clientHostText(cluster.clientHost));
+let text = $state(untrack(() => stored));
 
 async function submit(): Promise<void> {
   const host = text.trim() || DEFAULT_CLIENT_HOST;
@@ -24,10 +26,9 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<ClusterFormDialog
-  {app}
-  dialog="clientHost"
-  action="clusters.setClientHost"
+<FormDialog
+  {...shellFrame(app, 'clientHost')}
+  write={{ action: 'clusters.setClientHost', clusterId: cluster.id }}
   title={w('changeTitle', { name: cluster.name })}
   intro={w('changeText')}
   testid="client-host"
@@ -36,10 +37,7 @@ async function submit(): Promise<void> {
   submitTestid="client-host-do"
   invalid={clientHostProblem(text) !== null}
   unchanged={text.trim() === stored}
-  onopen={() => {
-    text = stored;
-  }}
   {submit}
 >
   <ClientHostField bind:value={text} isSecure={cluster.certificates !== undefined} testid="client-host-text" />
-</ClusterFormDialog>
+</FormDialog>

@@ -1,26 +1,24 @@
 <script lang="ts">
+import { untrack } from 'svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import TextField from '#components/controls/TextField.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { nameOfCopy, nameProblem } from './add-cluster.svelte.ts';
 import { clusterAppearanceMessages } from './appearance-messages.ts';
-import ClusterFormDialog from './ClusterFormDialog.svelte';
+import { shellFrame } from './shell-frame.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
 const w = useMessages(clusterAppearanceMessages);
 
-let name = $state('');
+let name = $state(untrack(() => nameOfCopy(cluster.name, app.clusters.list)));
 let withData = $state(true);
 
 const problem = $derived(nameProblem(name, app.clusters.list));
 const hasLeader = $derived(cluster.health === 'healthy' || cluster.health === 'degraded');
-
-function onopen(): void {
-  name = nameOfCopy(cluster.name, app.clusters.list);
-}
 
 async function submit(): Promise<void> {
   const clone = { clusterId: cluster.id, name: name.trim(), withData: withData && hasLeader };
@@ -29,10 +27,9 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<ClusterFormDialog
-  {app}
-  dialog="clone"
-  action="clusters.clone"
+<FormDialog
+  {...shellFrame(app, 'clone')}
+  write={{ action: 'clusters.clone', clusterId: cluster.id }}
   title={w('cloneTitle', { name: cluster.name })}
   intro={w('cloneIntro', { name: cluster.name })}
   testid="clone-cluster"
@@ -40,7 +37,6 @@ async function submit(): Promise<void> {
   busyLabel={w('cloning')}
   submitTestid="clone-do"
   invalid={problem !== null}
-  {onopen}
   {submit}
 >
   <TextField
@@ -49,17 +45,9 @@ async function submit(): Promise<void> {
     error={problem === null ? null : t(`add.${problem}`)}
     testid="clone-name"
   />
-  <div class="data">
-    {#if hasLeader}
-      <Checkbox bind:checked={withData} testid="clone-data">{w('cloneData')}</Checkbox>
-    {:else}
-      <p class="sm dim">{w('cloneStopped')}</p>
-    {/if}
-  </div>
-</ClusterFormDialog>
-
-<style>
-  .data {
-    margin-top: var(--s-3);
-  }
-</style>
+  {#if hasLeader}
+    <Checkbox bind:checked={withData} testid="clone-data">{w('cloneData')}</Checkbox>
+  {:else}
+    <p class="sm dim">{w('cloneStopped')}</p>
+  {/if}
+</FormDialog>

@@ -2,6 +2,7 @@
 import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClusterColor } from '#contract/clusters/appearance.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
@@ -10,8 +11,8 @@ import { MAX_GROUP_CHARS } from '#lib/limits.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { nameProblem } from './add-cluster.svelte.ts';
 import { clusterAppearanceMessages } from './appearance-messages.ts';
-import ClusterFormDialog from './ClusterFormDialog.svelte';
 import { movedOrder } from './cluster-groups.ts';
+import { shellFrame } from './shell-frame.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
@@ -43,13 +44,6 @@ const isSame = $derived(
 );
 const isLong = $derived(group.trim().length > MAX_GROUP_CHARS);
 
-function onopen(): void {
-  name = cluster.name;
-  color = cluster.color ?? 'none';
-  group = cluster.group ?? '';
-  isMoved = false;
-}
-
 /** Saves the new order of the clusters immediately. */
 async function move(clusterIds: readonly string[]): Promise<void> {
   const { ok } = await new Call().write({ action: 'clusters.arrange', clusterId: cluster.id }, () =>
@@ -69,10 +63,9 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<ClusterFormDialog
-  {app}
-  dialog="look"
-  action="clusters.setLook"
+<FormDialog
+  {...shellFrame(app, 'look')}
+  write={{ action: 'clusters.setLook', clusterId: cluster.id }}
   title={w('lookTitle', { name: clusterLabel(cluster, app.i18n) })}
   testid="cluster-look"
   submitLabel={w('save')}
@@ -80,7 +73,6 @@ async function submit(): Promise<void> {
   submitTestid="look-save"
   invalid={isLong || problem !== null}
   unchanged={isSame && !isMoved}
-  {onopen}
   {submit}
 >
   <TextField
@@ -131,14 +123,13 @@ async function submit(): Promise<void> {
       {/each}
     </p>
   {/if}
-</ClusterFormDialog>
+</FormDialog>
 
 <style>
   fieldset {
     display: flex;
     flex-wrap: wrap;
     gap: var(--s-1);
-    margin: var(--s-4) 0;
   }
   legend {
     padding: 0 0 2px;
@@ -200,6 +191,5 @@ async function submit(): Promise<void> {
     flex-wrap: wrap;
     align-items: center;
     gap: var(--s-1);
-    margin-top: var(--s-2);
   }
 </style>

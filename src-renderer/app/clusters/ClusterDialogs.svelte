@@ -29,18 +29,18 @@ const { app, cluster: given, isUsed }: Props = $props();
 const cluster = $derived.by(pinCluster(() => given));
 </script>
 
-{#if isUsed('remove')}<RemoveClusterDialog {app} {cluster} />{/if}
-{#if isUsed('allowWriting')}<AllowWritingDialog {app} {cluster} />{/if}
-{#if isUsed('look')}<ClusterAppearanceDialog {app} cluster={ownSettings(cluster)} />{/if}
-{#if isUsed('export')}<ExportClusterDialog {app} {cluster} />{/if}
+{#if app.dialog === 'remove'}<RemoveClusterDialog {app} {cluster} />{/if}
+{#if app.dialog === 'allowWriting'}<AllowWritingDialog {app} {cluster} />{/if}
+{#if app.dialog === 'look'}<ClusterAppearanceDialog {app} cluster={ownSettings(cluster)} />{/if}
+{#if app.dialog === 'export'}<ExportClusterDialog {app} {cluster} />{/if}
 <!-- It reacts to the other dialog, which leads to it. -->
 {#if isUsed('connect') || isUsed('clientHost')}<ConnectionDialog {app} {cluster} />{/if}
 {#if can(cluster, 'processes')}
-  {#if isUsed('stop')}<StopClusterDialog {app} {cluster} />{/if}
-  {#if isUsed('clone')}<CloneClusterDialog {app} {cluster} />{/if}
-  {#if isUsed('clientHost')}<ClientHostDialog {app} {cluster} />{/if}
-  {#if isUsed('clusterSettings')}<ClusterSettingsDialog {app} {cluster} />{/if}
-  {#if isUsed('reset')}<ResetClusterDialog {app} {cluster} />{/if}
-  {#if isUsed('database')}<DatabaseDialog {app} {cluster} />{/if}
-  {#if isUsed('secure')}<SecureClusterDialog {app} {cluster} />{/if}
+  {#if app.dialog === 'stop'}<StopClusterDialog {app} {cluster} />{/if}
+  {#if app.dialog === 'clone'}<CloneClusterDialog {app} {cluster} />{/if}
+  {#if app.dialog === 'clientHost'}<ClientHostDialog {app} {cluster} />{/if}
+  {#if app.dialog === 'clusterSettings'}<ClusterSettingsDialog {app} {cluster} />{/if}
+  {#if app.dialog === 'reset'}<ResetClusterDialog {app} {cluster} />{/if}
+  {#if app.dialog === 'database'}<DatabaseDialog {app} {cluster} />{/if}
+  {#if app.dialog === 'secure'}<SecureClusterDialog {app} {cluster} />{/if}
 {/if}

@@ -1,16 +1,18 @@
 <script lang="ts">
+import { untrack } from 'svelte';
 import TextField from '#components/controls/TextField.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import ClusterFormDialog from './ClusterFormDialog.svelte';
 import { databaseProblem } from './database-problem.ts';
 import { localClusterMessages } from './local-messages.ts';
+import { shellFrame } from './shell-frame.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const w = useMessages(localClusterMessages);
 
-let url = $state('');
+let url = $state(untrack(() => cluster.databaseUrl ?? ''));
 
 const problem = $derived(databaseProblem(url, w('errDatabase')));
 
@@ -19,10 +21,9 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<ClusterFormDialog
-  {app}
-  dialog="database"
-  action="clusters.setDatabase"
+<FormDialog
+  {...shellFrame(app, 'database')}
+  write={{ action: 'clusters.setDatabase', clusterId: cluster.id }}
   title={w('changeDatabaseTitle', { name: cluster.name })}
   intro={w('changeDatabaseText')}
   testid="change-database"
@@ -31,9 +32,6 @@ async function submit(): Promise<void> {
   submitTestid="change-database-do"
   invalid={problem !== null}
   unchanged={url.trim() === cluster.databaseUrl}
-  onopen={() => {
-    url = cluster.databaseUrl ?? '';
-  }}
   {submit}
 >
   <TextField
@@ -43,4 +41,4 @@ async function submit(): Promise<void> {
     error={problem}
     testid="change-database-url"
   />
-</ClusterFormDialog>
+</FormDialog>

@@ -1,6 +1,7 @@
 <!-- Exports the connection to a remote cluster, or all connections. -->
 <script lang="ts">
 import Segments from '#components/controls/Segments.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
 import { useMessages } from '#lib/context.ts';
@@ -8,8 +9,8 @@ import { joinSentences } from '#lib/format.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { exportConnections } from '../connect/export-connections.ts';
 import { connectMessages } from '../connect/messages.ts';
-import ClusterFormDialog from './ClusterFormDialog.svelte';
 import { clusterMenuMessages } from './menu-messages.ts';
+import { shellFrame } from './shell-frame.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const w = useMessages(clusterMenuMessages);
@@ -23,30 +24,24 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<ClusterFormDialog
-  {app}
-  dialog="export"
-  action="profiles.export"
+<FormDialog
+  {...shellFrame(app, 'export')}
+  write={{ action: 'profiles.export', clusterId: cluster.id }}
   title={w('exportTitle', { name: clusterLabel(cluster, app.i18n) })}
   testid="export-cluster"
   submitLabel={w('exportDo')}
   submitTestid="export-cluster-do"
-  onopen={() => (what = 'one')}
   {submit}
 >
   {#if app.clusters.remotes.length > 1}
-    <Segments
-      bind:value={what}
-      label={w('exportWhat')}
-      options={CHOICES.map((value) => ({ value, label: w(`what_${value}`) }))}
-      testid="export-cluster-what"
-    />
+    <div>
+      <Segments
+        bind:value={what}
+        label={w('exportWhat')}
+        options={CHOICES.map((value) => ({ value, label: w(`what_${value}`) }))}
+        testid="export-cluster-what"
+      />
+    </div>
   {/if}
   <p class="sm dim">{joinSentences(w('exportConnections'), c('transferText'))}</p>
-</ClusterFormDialog>
-
-<style>
-  p:not(:first-child) {
-    margin-top: var(--s-3);
-  }
-</style>
+</FormDialog>

@@ -1,10 +1,8 @@
 <script lang="ts">
-import { Call } from '#api/call.svelte.ts';
+import { untrack } from 'svelte';
 import { Task } from '#api/task.svelte.ts';
-import CallError from '#components/CallError.svelte';
-import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
-import Dialog from '#components/overlays/Dialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
@@ -14,17 +12,14 @@ import { warnOfUntold } from '#lib/untold-clients.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { localClusterMessages } from './local-messages.ts';
 import RemovedData from './RemovedData.svelte';
+import { shellFrame } from './shell-frame.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const t = useT();
 const w = useMessages(localClusterMessages);
 
-let deleteData = $state(false);
-const call = new Call();
-const busy = $derived(call.isRunning);
+let deleteData = $state(untrack(() => cluster.throwAway));
 
-const open = $derived(app.dialog === 'remove');
-const isTemporary = $derived(cluster.throwAway);
 const hasProcesses = $derived(can(cluster, 'processes'));
 const isOnDatabase = $derived(hasProcesses && can(cluster, 'database'));
 const title = $derived.by(() => {
@@ -37,9 +32,7 @@ const intro = $derived.by(() => {
 });
 /** The app follows only the open cluster, but the sidebar's menu can remove any other. */
 const otherOverview = new Task<'cluster.overview'>();
-const otherId = $derived(
-  open && hasProcesses && cluster.id !== app.cluster?.id ? cluster.id : null,
-);
+const otherId = $derived(hasProcesses && cluster.id !== app.cluster?.id ? cluster.id : null);
 $effect(() => {
   if (otherId === null) return;
   otherOverview.follow(app.client, 'cluster.overview', { clusterId: otherId });
@@ -61,26 +54,15 @@ const dataText = $derived.by(() => {
   return t('cluster.removeDataGone', { size, n: cluster.nodeCount });
 });
 
-// Resets the choice each time the dialog opens.
-$effect(() => {
-  if (!open) return;
-  deleteData = isTemporary;
-  call.reset();
-});
-
-async function remove(): Promise<void> {
+async function submit(): Promise<void> {
   const { id } = cluster;
   const input = { clusterId: id, deleteData: hasProcesses && (deleteData || isOnDatabase) };
-  const result = await call.write({ action: 'clusters.remove', clusterId: id }, () =>
-    app.client.call('clusters.remove', input),
-  );
-  if (!result.ok) return;
-  warnOfUntold(app, id, result.value);
-  const { leftover } = result.value;
+  const result = await app.client.call('clusters.remove', input);
+  warnOfUntold(app, id, result);
+  const { leftover } = result;
   if (leftover !== undefined) {
     app.toasts.failed(w('filesRemain', { folder: leftover }), undefined, { clusterId: id });
   }
-  if (app.dialog === 'remove') app.dialog = null;
   const { route } = app.router;
   if (route.kind !== 'cluster' || route.clusterId !== id) return;
   // The home route could redirect to the removed cluster, which may still be in the list.
@@ -91,16 +73,18 @@ async function remove(): Promise<void> {
 }
 </script>
 
-<Dialog
-  {open}
+<FormDialog
+  {...shellFrame(app, 'remove')}
+  write={{ action: 'clusters.remove', clusterId: cluster.id }}
   {title}
   {intro}
-  locked={busy}
-  isLeft={app.hasLeftDialogCluster}
+  width="560px"
   testid="remove-cluster"
-  onclose={() => {
-    app.dialog = null;
-  }}
+  submitLabel={hasProcesses && deleteData ? t('cluster.removeDoData', { n: cluster.nodeCount }) : t('cluster.removeDo')}
+  busyLabel={t('cluster.removing')}
+  submitTestid="remove-do"
+  danger
+  {submit}
 >
   <dl class="kv">
     {#if hasProcesses}
@@ -123,26 +107,4 @@ async function remove(): Promise<void> {
       {t('cluster.deleteData')}
     </Checkbox>
   {/if}
-  <CallError {call} />
-  {#snippet footer()}
-    <span data-autofocus>
-      <Button
-        kbd="Esc"
-        disabled={busy}
-        onclick={() => {
-          app.dialog = null;
-        }}>{t('common.cancel')}</Button>
-    </span>
-    <Button
-      variant="dangerFill"
-      {busy}
-      busyLabel={t('cluster.removing')}
-      testid="remove-do"
-      onclick={() => void remove()}
-    >
-      {hasProcesses && deleteData
-        ? t('cluster.removeDoData', { n: cluster.nodeCount })
-        : t('cluster.removeDo')}
-    </Button>
-  {/snippet}
-</Dialog>
+</FormDialog>

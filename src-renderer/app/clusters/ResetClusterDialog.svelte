@@ -1,9 +1,11 @@
 <script lang="ts">
+import { untrack } from 'svelte';
 import { localize } from '#api/client.ts';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import Select from '#components/controls/Select.svelte';
 import TextField from '#components/controls/TextField.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ConfiguredCluster } from '#contract/clusters/local.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import {
@@ -16,8 +18,8 @@ import type { ImportedFile } from '#contract/keys/transfer.ts';
 import { useMessages } from '#lib/context.ts';
 import { keysTransferMessages } from '#views/keys/transfer/messages.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import ClusterFormDialog from './ClusterFormDialog.svelte';
 import { setupMessages } from './setup-messages.ts';
+import { shellFrame } from './shell-frame.ts';
 
 type Source = 'seed' | 'empty' | 'file';
 
@@ -38,10 +40,7 @@ const detect = $derived({ value: '' as const, label: w('detect') });
 const formats = $derived(IMPORT_FORMATS.map((value) => ({ value, label: transfer(value) })));
 const ENCODINGS = IMPORT_ENCODINGS.map((value) => ({ value, label: value.toUpperCase() }));
 
-function onopen(): void {
-  choose(seed === null ? 'empty' : 'seed');
-  raiseRevision = true;
-}
+untrack(() => choose(seed === null ? 'empty' : 'seed'));
 
 function choose(chosen: Source): void {
   source = chosen;
@@ -82,10 +81,9 @@ function notesOn({ encoding, example, omitted, warnings, leased }: ImportedFile)
 }
 </script>
 
-<ClusterFormDialog
-  {app}
-  dialog="reset"
-  action="clusters.reset"
+<FormDialog
+  {...shellFrame(app, 'reset')}
+  write={{ action: 'clusters.reset', clusterId: cluster.id }}
   title={w('resetTitle', { name: cluster.name })}
   intro={w('resetText')}
   testid="reset-cluster"
@@ -94,41 +92,34 @@ function notesOn({ encoding, example, omitted, warnings, leased }: ImportedFile)
   submitTestid="reset-do"
   danger
   invalid={source === 'file' && path.trim() === ''}
-  {onopen}
   {submit}
 >
-  <div class="fields">
-    <div>
-      <Segments
-        bind:value={() => source, choose}
-        label={w('source')}
-        options={sources.map((value) => ({ value, label: w(`source_${value}`) }))}
-        testid="reset-source"
-      />
-    </div>
-    {#if source === 'seed'}
-      <p class="sm mono path">{seed?.path}</p>
-    {:else if source === 'file'}
-      <TextField bind:value={path} label={w('path')} hint={w('pathHint')} mono testid="reset-path" />
-    {/if}
-    {#if source !== 'empty'}
-      <div class="reading">
-        <Select bind:value={format} label={transfer('format')} options={[detect, ...formats]} width="100%" testid="reset-format" />
-        <Select bind:value={encoding} label={transfer('encoding')} options={[{ value: '', label: w('defaultEncoding') }, ...ENCODINGS]} width="100%" />
-      </div>
-    {/if}
-    <div class="raise">
-      <Checkbox bind:checked={raiseRevision} testid="reset-raise">{w('raise')}</Checkbox>
-      <p class="sm dim">{w(raiseRevision ? 'raised' : 'watchers')}</p>
-    </div>
+  <div>
+    <Segments
+      bind:value={() => source, choose}
+      label={w('source')}
+      options={sources.map((value) => ({ value, label: w(`source_${value}`) }))}
+      testid="reset-source"
+    />
   </div>
-</ClusterFormDialog>
+  {#if source === 'seed'}
+    <p class="sm mono path">{seed?.path}</p>
+  {:else if source === 'file'}
+    <TextField bind:value={path} label={w('path')} hint={w('pathHint')} mono testid="reset-path" />
+  {/if}
+  {#if source !== 'empty'}
+    <div class="reading">
+      <Select bind:value={format} label={transfer('format')} options={[detect, ...formats]} width="100%" testid="reset-format" />
+      <Select bind:value={encoding} label={transfer('encoding')} options={[{ value: '', label: w('defaultEncoding') }, ...ENCODINGS]} width="100%" />
+    </div>
+  {/if}
+  <div class="raise">
+    <Checkbox bind:checked={raiseRevision} testid="reset-raise">{w('raise')}</Checkbox>
+    <p class="sm dim">{w(raiseRevision ? 'raised' : 'watchers')}</p>
+  </div>
+</FormDialog>
 
 <style>
-  .fields {
-    display: grid;
-    gap: var(--s-3);
-  }
   .reading {
     display: grid;
     grid-template-columns: minmax(0, 3fr) minmax(0, 2fr);

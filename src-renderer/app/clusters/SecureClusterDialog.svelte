@@ -1,45 +1,39 @@
 <script lang="ts">
+import { onMount, untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ConnectedProgram } from '#contract/clusters/local.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';
 import { canWrite, ROOT } from '#lib/permissions.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import ClusterFormDialog from './ClusterFormDialog.svelte';
 import { securityMessages } from './security-messages.ts';
+import { shellFrame } from './shell-frame.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
 const w = useMessages(securityMessages);
 
 /** The state when the dialog opened. The cluster changes before the dialog closes. */
-let isSecure = $state(false);
-let isStopped = $state(false);
+const isSecure = untrack(() => cluster.certificates !== undefined);
+const isStopped = untrack(() => cluster.health === 'stopped');
 /** Undefined while loading. Null if the clients cannot be listed. */
 let programs = $state.raw<ConnectedProgram[] | null | undefined>(undefined);
 /** The users other than root that have write permission. */
 let writers = $state.raw<string[]>([]);
-const programsCall = new Call();
-const usersCall = new Call();
 
-function onopen(): void {
-  isSecure = cluster.certificates !== undefined;
-  programs = undefined;
-  writers = [];
-  isStopped = cluster.health === 'stopped';
+onMount(() => {
   void readPrograms(cluster.id);
   // Another process may be using the ports of a stopped cluster.
-  if (isStopped) usersCall.reset();
-  else void readWriters(cluster.id);
-}
+  if (!isStopped) void readWriters(cluster.id);
+});
 
 async function readPrograms(clusterId: string): Promise<void> {
-  const result = await programsCall.read(() => app.client.call('clusters.programs', { clusterId }));
-  if (result.ok) programs = result.value;
-  else if (result.error !== null) programs = null;
+  const result = await new Call().read(() => app.client.call('clusters.programs', { clusterId }));
+  programs = result.ok ? result.value : null;
 }
 
 async function readWriters(clusterId: string): Promise<void> {
-  const result = await usersCall.read(() => app.client.call('users.table', { clusterId }));
+  const result = await new Call().read(() => app.client.call('users.table', { clusterId }));
   // Users cannot be listed without a leader.
   if (!result.ok) return;
   const names = result.value.users.map(({ name }) => name);
@@ -55,10 +49,9 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<ClusterFormDialog
-  {app}
-  dialog="secure"
-  action={isSecure ? 'clusters.unsecure' : 'clusters.secure'}
+<FormDialog
+  {...shellFrame(app, 'secure')}
+  write={{ action: isSecure ? 'clusters.unsecure' : 'clusters.secure', clusterId: cluster.id }}
   title={w(isSecure ? 'unsecureTitle' : 'secureTitle', { name: cluster.name })}
   intro={w(isSecure ? 'unsecureIntro' : 'secureIntro')}
   testid="secure-cluster"
@@ -66,7 +59,6 @@ async function submit(): Promise<void> {
   busyLabel={w(isSecure ? 'unsecuring' : 'securing')}
   submitTestid="secure-do"
   danger={isSecure}
-  {onopen}
   {submit}
 >
   <dl class="kv">
@@ -101,4 +93,4 @@ async function submit(): Promise<void> {
     <dt>{w(isStopped ? 'start' : 'pause')}</dt>
     <dd>{w(isStopped ? 'startText' : 'pauseText')}</dd>
   </dl>
-</ClusterFormDialog>
+</FormDialog>

@@ -1,37 +1,28 @@
 <script lang="ts">
-import Button from '#components/controls/Button.svelte';
-import Dialog from '#components/overlays/Dialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { useMessages, useT } from '#lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { aboutAppMessages } from '../settings/messages.ts';
+import { shellFrame } from './shell-frame.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
-const t = useT();
 const w = useMessages(aboutAppMessages);
 
-function close(): void {
-  if (app.dialog === 'stop') app.dialog = null;
+function submit(): void {
+  app.dialog = null;
+  void app.power(cluster.id, false);
 }
 </script>
 
-<Dialog
-  open={app.dialog === 'stop'}
+<FormDialog
+  {...shellFrame(app, 'stop')}
   title={w('stopTitle', { name: cluster.name })}
-  width="440px"
-  isLeft={app.hasLeftDialogCluster}
   testid="stop-dialog"
-  onclose={close}
+  submitLabel={w('stopDo')}
+  submitTestid="stop-dialog-do"
+  danger
+  {submit}
 >
   <p>{w('stopText', { n: cluster.upCount, endpoints: cluster.endpoints.join(', ') })}</p>
-  {#snippet footer()}
-    <span data-autofocus><Button onclick={close}>{t('common.cancel')}</Button></span>
-    <Button
-      variant="danger"
-      testid="stop-dialog-do"
-      onclick={() => {
-        close();
-        void app.power(cluster.id, false);
-      }}>{w('stopDo')}</Button>
-  {/snippet}
-</Dialog>
+</FormDialog>

@@ -1,16 +1,14 @@
 <script lang="ts">
 import { Task } from '#api/task.svelte.ts';
-import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
-import Dialog from '#components/overlays/Dialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { SshQuestion } from '#contract/clusters/ssh.ts';
-import { useMessages, useT } from '#lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { connectMessages } from './messages.ts';
 
 /** Shows the prompts that ssh would print in a terminal. */
 const { app }: { app: AppState } = $props();
-const t = useT();
 const w = useMessages(connectMessages);
 
 let questions = $state.raw<readonly SshQuestion[]>([]);
@@ -38,40 +36,24 @@ function answer(text: string | null): void {
 }
 </script>
 
-<Dialog
-  open={question !== null}
-  title={w('sshTitle', { host: question?.host ?? '' })}
-  width="480px"
-  testid="ssh-question"
-  onclose={() => answer(null)}
->
-  {#if question !== null}
-    <form
-      onsubmit={(event) => {
-        event.preventDefault();
-        answer(typed);
-      }}
-    >
-      <p class="said">{question.text}</p>
-      <div data-autofocus>
-        <TextField
-          bind:value={typed}
-          label={w('sshAnswer')}
-          type={question.isSecret ? 'password' : 'text'}
-          testid="ssh-answer"
-        />
-      </div>
-    </form>
-  {/if}
-  {#snippet footer()}
-    <Button kbd="Esc" onclick={() => answer(null)}>{t('common.cancel')}</Button>
-    <Button variant="primary" testid="ssh-send" onclick={() => answer(typed)}>{w('sshSend')}</Button>
-  {/snippet}
-</Dialog>
+{#if question !== null}
+  <FormDialog
+    cluster={null}
+    title={w('sshTitle', { host: question.host })}
+    width="480px"
+    testid="ssh-question"
+    submitLabel={w('sshSend')}
+    submitTestid="ssh-send"
+    submit={() => answer(typed)}
+    onclose={() => answer(null)}
+  >
+    <p class="said">{question.text}</p>
+    <TextField bind:value={typed} label={w('sshAnswer')} type={question.isSecret ? 'password' : 'text'} testid="ssh-answer" />
+  </FormDialog>
+{/if}
 
 <style>
   .said {
-    margin-bottom: var(--s-3);
     white-space: pre-wrap;
     overflow-wrap: anywhere;
   }

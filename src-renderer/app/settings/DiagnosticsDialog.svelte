@@ -1,29 +1,25 @@
 <script lang="ts">
+import { onMount } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
 import CallError from '#components/CallError.svelte';
-import Button from '#components/controls/Button.svelte';
-import Dialog from '#components/overlays/Dialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type { Diagnostics } from '#contract/app/app.ts';
-import { useMessages, useT } from '#lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import { formatBytes, joinSentences } from '#lib/format.ts';
 import { saveBlob } from '#lib/save-file.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { aboutAppMessages } from './messages.ts';
 
 const { app }: { app: AppState } = $props();
-const t = useT();
 const w = useMessages(aboutAppMessages);
 
 let found = $state.raw<Diagnostics | null>(null);
 const call = new Call();
-const open = $derived(app.dialog === 'diagnostics');
 
 // The zip is made first, so that the list shows exactly what is saved.
-$effect(() => {
-  if (!open) return;
-  found = null;
+onMount(() => {
   void call
     .read((signal) => app.client.call('app.diagnostics', {}, { signal }))
     .then((result) => {
@@ -49,11 +45,15 @@ const columns: Columns<Diagnostics['files'][number]> = $derived([
 ]);
 </script>
 
-<Dialog
-  {open}
+<FormDialog
+  cluster={null}
   title={w('diagTitle')}
   intro={w('diagIntro')}
   testid="diagnostics"
+  submitLabel={w('diagSave')}
+  submitTestid="diagnostics-save"
+  invalid={found === null}
+  submit={save}
   onclose={close}
 >
   {#if call.error !== null}
@@ -70,12 +70,4 @@ const columns: Columns<Diagnostics['files'][number]> = $derived([
     />
     <p class="dim">{joinSentences(w('diagRedacted', { n: found.redactions }), w('diagStill'))}</p>
   {/if}
-  {#snippet footer()}
-    <Button onclick={close}>{t('common.cancel')}</Button>
-    <Button
-      variant="primary"
-      disabled={found === null}
-      testid="diagnostics-save"
-      onclick={save}>{w('diagSave')}</Button>
-  {/snippet}
-</Dialog>
+</FormDialog>

@@ -3,17 +3,16 @@ import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
-import Dialog from '#components/overlays/Dialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import SnapshotProblem from '#components/SnapshotProblem.svelte';
 import { MAX_UNPACKED_GIB } from '#contract/snapshots/info.ts';
 import { displayText } from '#lib/bytes.ts';
-import { useMessages, useT } from '#lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import { formatPercent } from '#lib/format.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { openSnapshotMessages } from './messages.ts';
 
 const { app }: { app: AppState } = $props();
-const t = useT();
 const w = useMessages(openSnapshotMessages);
 
 let input: HTMLInputElement | undefined = $state();
@@ -23,8 +22,10 @@ const problem = $derived(opener.problem);
 /** File managers copy a path with quotes. */
 const typed = $derived(opener.typedPath.trim().replace(/^(["'])(.*)\1$/, '$2'));
 
-function submit(): void {
-  if (typed !== '' && opening === null) opener.openPath(typed);
+/** A problem, and its choice of an archive's entries, belong to the previous path. */
+function type(path: string): void {
+  opener.typedPath = path;
+  opener.problem = null;
 }
 
 function close(): void {
@@ -33,11 +34,15 @@ function close(): void {
 }
 </script>
 
-<Dialog
-  open={app.dialog === 'snapshot'}
+<FormDialog
+  cluster={null}
   title={w('title')}
   intro={w('intro')}
   testid="open-snapshot-dialog"
+  submitLabel={w('open')}
+  submitTestid="snapshot-submit"
+  invalid={typed === '' || opening !== null}
+  submit={() => opener.openPath(typed)}
   onclose={close}
 >
   <input
@@ -74,7 +79,7 @@ function close(): void {
     {/if}
   </div>
   <TextField
-    bind:value={opener.typedPath}
+    bind:value={() => opener.typedPath, type}
     label={w('path')}
     hint={w('pathHint')}
     placeholder="/var/backups/etcd/snapshot.db"
@@ -82,11 +87,6 @@ function close(): void {
     maxlength={4_096}
     readonly={opening !== null}
     testid="snapshot-path"
-    onkeydown={(event) => {
-      if (event.key !== 'Enter' || event.isComposing) return;
-      event.preventDefault();
-      submit();
-    }}
   />
   {#if problem?.kind === 'failed'}
     <SnapshotProblem error={problem.error} testid="snapshot-problem" onchoose={(entry) => opener.openEntry(entry)} />
@@ -95,18 +95,7 @@ function close(): void {
       {w(problem.kind, { name: displayText(problem.name) })}
     </Notice>
   {/if}
-  {#snippet footer()}
-    <Button testid="snapshot-cancel" onclick={close}>{t('common.cancel')}</Button>
-    <Button
-      variant="primary"
-      disabled={typed === '' || opening !== null}
-      testid="snapshot-submit"
-      onclick={submit}
-    >
-      {w('open')}
-    </Button>
-  {/snippet}
-</Dialog>
+</FormDialog>
 
 <style>
   .place {

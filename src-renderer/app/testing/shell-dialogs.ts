@@ -25,7 +25,7 @@ function shellOf(fake: FakeClient): AppState {
   return app;
 }
 
-/** Opens a dialog of the shell, which stays mounted when it is closed. */
+/** Opens a dialog of the shell. */
 function inShell(
   fake: FakeClient,
   component: Component<{ app: AppState; cluster: typeof cluster }>,
@@ -33,10 +33,7 @@ function inShell(
 ): Rendered {
   const app = shellOf(fake);
   app.openDialog(name, clusterId);
-  const close = () => {
-    app.dialog = null;
-  };
-  return { ...renderInApp(component, { app, cluster }, app), close };
+  return renderInApp(component, { app, cluster }, app);
 }
 
 export const SHELL_DIALOGS: readonly WriteDialogCase[] = [

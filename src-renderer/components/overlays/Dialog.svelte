@@ -205,7 +205,8 @@ function onmousedown(event: MouseEvent): void {
     padding: 2px var(--s-5) var(--s-4);
   }
   /* Outside dialogs, a notice spans the full width. */
-  .body > :global(.notice) {
+  .body > :global(.notice),
+  .body > :global(form > .notice) {
     padding-inline: var(--s-3);
     border-bottom: 0;
     border-radius: var(--r-1);

@@ -2,11 +2,9 @@
 import type { Snippet } from 'svelte';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
-import Button from '#components/controls/Button.svelte';
-import CancelButton from '#components/controls/CancelButton.svelte';
 import KeyName from '#components/KeyName.svelte';
 import Notice from '#components/Notice.svelte';
-import WriteDialog from '#components/overlays/WriteDialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
@@ -40,11 +38,16 @@ const n = $derived(plan.ids.length);
 const title = $derived(w('revokeTitle', { n, id: formatLeaseId(plan.ids[0] ?? '0') }));
 const keys = $derived(keysText(plan.keyCount, w));
 const isChecked = $derived(plan.phase === 'ready' || plan.isRevoking);
+const submitLabel = $derived.by(() => {
+  if (plan.phase === 'failed') return w('retry');
+  const mayDelete = plan.phase === 'checking' || plan.keyCount > 0;
+  return mayDelete ? w('revokeButton', { n, keys }) : w('revokeButtonNoKeys', { count: n });
+});
 const commands = $derived(
   linesOf(plan.ids.map((id) => leaseCommand(clientSettings, id, 'revoke'))),
 );
 
-async function run(): Promise<void> {
+async function submit(): Promise<void> {
   if (plan.phase === 'failed') {
     await plan.check();
     return;
@@ -66,13 +69,19 @@ const columns: Columns<RevokePlan['sample'][number]> = $derived([
   <KeyName shown={displayBytes(key)} />
 {/snippet}
 
-<WriteDialog
+<FormDialog
   places={plan.sample.map(({ key }) => ({ key, isPrefix: false }))}
-  open
   {title}
   intro={isChecked ? w('revokeChecked') : w('revokeChecking')}
-  locked={plan.phase === 'running'}
   testid="revoke-dialog"
+  {submitLabel}
+  busy={plan.phase === 'running'}
+  busyLabel={w('revoking')}
+  submitTestid="revoke-submit"
+  danger={plan.phase !== 'failed'}
+  isConfirmation
+  invalid={plan.phase === 'checking' || (n === 0 && plan.phase !== 'failed')}
+  {submit}
   {onclose}
 >
   {#if n === 1}{@render holders?.(plan.ids[0] as string)}{/if}
@@ -113,24 +122,7 @@ const columns: Columns<RevokePlan['sample'][number]> = $derived([
       text={(error) => w(plan.isRevoking ? 'revokeFailed' : 'attachedFailed', { error })}
     />
   {/if}
-  {#snippet footer()}
-    {#if plan.phase !== 'checking' && n > 0}<div class="grow"><CommandButton command={commands} /></div>{/if}
-    <span data-autofocus><CancelButton running={plan.phase === 'running'} {onclose} /></span>
-    {#if plan.phase === 'failed'}
-      <Button onclick={() => void run()}>{w('retry')}</Button>
-    {:else}
-      <Button
-        variant="dangerFill"
-        disabled={plan.phase === 'checking' || n === 0}
-        busy={plan.phase === 'running'}
-        busyLabel={w('revoking')}
-        testid="revoke-submit"
-        onclick={() => void run()}
-      >
-        {plan.phase === 'checking' || plan.keyCount > 0
-          ? w('revokeButton', { n, keys })
-          : w('revokeButtonNoKeys', { count: n })}
-      </Button>
-    {/if}
+  {#snippet aside()}
+    {#if plan.phase !== 'checking' && n > 0}<CommandButton command={commands} />{/if}
   {/snippet}
-</WriteDialog>
+</FormDialog>

@@ -1,14 +1,11 @@
 <!-- Confirms the last resort for a local cluster without a quorum. -->
 <script lang="ts">
-import { onDestroy, untrack } from 'svelte';
+import { untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import { survivors } from '#common/members/survivors.ts';
-import CallError from '#components/CallError.svelte';
-import Button from '#components/controls/Button.svelte';
-import CancelButton from '#components/controls/CancelButton.svelte';
 import Select from '#components/controls/Select.svelte';
-import WriteDialog from '#components/overlays/WriteDialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { forceMessages } from './force-messages.ts';
@@ -29,12 +26,6 @@ const candidates = survivors(nodes);
 
 let node = $state(candidates[0]?.name ?? '');
 const call = new Call();
-const busy = $derived(call.isRunning);
-/** After this dialog has closed, `onclose` would close one that was opened later. */
-let isOpen = true;
-onDestroy(() => {
-  isOpen = false;
-});
 
 const options = $derived(
   candidates.map(({ name, commitIndex }) => ({
@@ -44,23 +35,29 @@ const options = $derived(
 );
 const others = $derived(nodes.flatMap(({ name }) => (name === node ? [] : [name])));
 
-async function force(): Promise<void> {
+async function submit(): Promise<void> {
   const input = { clusterId: cluster.id, node };
-  const write = {
-    action: 'members.forceNewCluster',
-    clusterId: cluster.id,
-    subject: node,
-  } as const;
-  const result = await call.write(write, () => client.call('members.forceNewCluster', input));
-  if (!result.ok) return;
+  await client.call('members.forceNewCluster', input);
   app.toasts.done(w('done', { node: input.node }));
-  if (isOpen) onclose();
 }
 </script>
 
-<WriteDialog open title={w('title')} intro={w('intro')} testid="force-new-cluster" {onclose}>
+<FormDialog
+  write={{ action: 'members.forceNewCluster', clusterId: cluster.id, subject: node }}
+  title={w('title')}
+  intro={w('intro')}
+  testid="force-new-cluster"
+  error={{ testid: 'force-error' }}
+  submitLabel={w('confirm', { node })}
+  busyLabel={w('running')}
+  submitTestid="force-do"
+  danger
+  {call}
+  {submit}
+  {onclose}
+>
   {#if options.length > 1}
-    <Select bind:value={node} label={w('keep')} {options} disabled={busy} testid="force-node" />
+    <Select bind:value={node} label={w('keep')} {options} disabled={call.isRunning} testid="force-node" />
   {/if}
   <dl class="kv">
     <dt>{w('kept')}</dt>
@@ -70,14 +67,4 @@ async function force(): Promise<void> {
     <dt>{w('lost')}</dt>
     <dd class="t-warn">{w('lostText', { node })}</dd>
   </dl>
-  <CallError {call} testid="force-error" />
-  {#snippet footer()}
-    <span data-autofocus><CancelButton running={busy} {onclose} /></span>
-    <Button
-      variant="dangerFill"
-      {busy}
-      busyLabel={w('running')}
-      testid="force-do"
-      onclick={() => void force()}>{w('confirm', { node })}</Button>
-  {/snippet}
-</WriteDialog>
+</FormDialog>

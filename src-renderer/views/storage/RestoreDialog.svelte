@@ -2,13 +2,11 @@
 import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
-import Button from '#components/controls/Button.svelte';
-import CancelButton from '#components/controls/CancelButton.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import Dialog from '#components/overlays/Dialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import SnapshotProblem from '#components/SnapshotProblem.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayText } from '#lib/bytes.ts';
@@ -50,12 +48,17 @@ async function submit(): Promise<void> {
 }
 </script>
 
-<Dialog
-  open
+<FormDialog
+  cluster={null}
   title={w('restoreTitle')}
   intro={w('restoreText')}
-  locked={form.call.isRunning}
   testid="restore-dialog"
+  submitLabel={w('restoreDo', { n: Number(form.nodes) })}
+  busyLabel={w('restoring')}
+  submitTestid="restore-submit"
+  invalid={form.problem && w(form.problem)}
+  call={form.call}
+  {submit}
   {onclose}
 >
   <TextField
@@ -100,29 +103,15 @@ async function submit(): Promise<void> {
     </div>
     <Checkbox bind:checked={form.consent} testid="restore-consent">{w('restoreConsent')}</Checkbox>
   {/if}
-  {#snippet footer()}
-    <div class="grow">
-      <CommandButton
-        choices={[
-          { label: w('restoreNode'), command: node },
-          { label: w('restoreEtcd'), command: etcd },
-        ]}
-      />
-    </div>
-    <CancelButton running={form.call.isRunning} {onclose} />
-    <Button
-      variant="primary"
-      disabled={form.problem !== null}
-      title={form.problem === null ? '' : w(form.problem)}
-      busy={form.call.isRunning}
-      busyLabel={w('restoring')}
-      testid="restore-submit"
-      onclick={() => void submit()}
-    >
-      {w('restoreDo', { n: Number(form.nodes) })}
-    </Button>
+  {#snippet aside()}
+    <CommandButton
+      choices={[
+        { label: w('restoreNode'), command: node },
+        { label: w('restoreEtcd'), command: etcd },
+      ]}
+    />
   {/snippet}
-</Dialog>
+</FormDialog>
 
 <style>
   .problem {

@@ -139,24 +139,4 @@ describe('the compaction form', () => {
     expect(form.plan).toMatchObject({ revision: 5_010 });
     expect(new CompactForm(() => ({ revision: 100, compactRevision: 10 })).by).toBe('revision');
   });
-
-  test('sends the displayed revision once, and reports a failure or the revision that was used', async () => {
-    const form = new CompactForm(() => ({ revision: 100, compactRevision: 10 }));
-    const sent: unknown[] = [];
-    const failure = new Error('no leader');
-    const failed = form.submit('c', async () => {
-      throw failure;
-    });
-    expect(await form.submit('c', async () => 100)).toBeNull();
-    expect(await failed).toBeNull();
-    expect([form.call.error?.message, form.call.isRunning]).toEqual([failure.message, false]);
-    const compactEarlier = async (...args: unknown[]) => {
-      sent.push(args);
-      return 99;
-    };
-    expect(await form.submit('c', compactEarlier)).toBe(99);
-    expect(sent).toEqual([[100, true]]);
-    form.revisionText = '5';
-    expect(await form.submit('c', async () => 100)).toBeNull();
-  });
 });

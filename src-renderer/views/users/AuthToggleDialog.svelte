@@ -1,12 +1,13 @@
 <script lang="ts">
 import type { Write } from '#api/call.svelte.ts';
 import NewPassword from '#components/controls/NewPassword.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import { ROOT } from '#contract/users/rights.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { useMessages } from '#lib/context.ts';
-import ChangeForm from './ChangeForm.svelte';
 import { usersMessages } from './messages.ts';
 import { isPassword } from './password-rule.ts';
+import { usersFrame } from './users-frame.ts';
 import type { UsersModel } from './users-model.svelte.ts';
 
 interface Props {
@@ -27,7 +28,7 @@ const write: Write = $derived({
   clusterId: model.clusterId,
 });
 
-async function run(): Promise<void> {
+async function submit(): Promise<void> {
   const { enabled } = table;
   if (enabled) await model.change('users.disable', {});
   else await model.change('users.enable', { password, expectOff: true });
@@ -36,15 +37,16 @@ async function run(): Promise<void> {
 </script>
 
 {#if table.enabled}
-  <ChangeForm title={w('offTitle')} intro={w('offText')} action={w('offDo')} danger {write} {run} {onclose} />
+  <FormDialog {...usersFrame(w)} title={w('offTitle')} intro={w('offText')} submitLabel={w('offDo')} danger {write} {submit} {onclose} />
 {:else}
-  <ChangeForm
+  <FormDialog
+    {...usersFrame(w)}
     title={w('onTitle')}
     intro={w('onText')}
-    action={w('onDo')}
+    submitLabel={w('onDo')}
     validate={() => fields?.validate() === true}
     {write}
-    {run}
+    {submit}
     {onclose}
   >
     <p data-testid="access-who">{others === 0 ? w('onNobody') : w('onUsers', { n: others })}</p>
@@ -58,5 +60,5 @@ async function run(): Promise<void> {
       />
     </div>
     <p class="xs faint">{w('passwordNote')}</p>
-  </ChangeForm>
+  </FormDialog>
 {/if}

@@ -1,9 +1,11 @@
 <script lang="ts">
 import { untrack } from 'svelte';
+import { Call } from '#api/call.svelte.ts';
 import Button from '#components/controls/Button.svelte';
 import IconButton from '#components/controls/IconButton.svelte';
 import Select from '#components/controls/Select.svelte';
 import TextField from '#components/controls/TextField.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import { RIGHTS, type Right } from '#contract/users/rights.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { compareBytes, displayBytes, typedBytes } from '#lib/bytes.ts';
@@ -15,9 +17,9 @@ import {
   type RangeKind,
   rangeKindOf,
 } from '#lib/permissions.ts';
-import ChangeForm from './ChangeForm.svelte';
 import { usersMessages } from './messages.ts';
 import PermissionList from './PermissionList.svelte';
+import { usersFrame } from './users-frame.ts';
 import type { UsersModel } from './users-model.svelte.ts';
 
 interface Props {
@@ -33,6 +35,7 @@ interface Props {
 
 const { model, table, role, ondone, onreload, onclose }: Props = $props();
 const w = useMessages(usersMessages);
+const call = new Call();
 const roles = untrack(() => table.roles);
 const before = untrack(() => roles.find(({ name }) => name === role)?.permissions ?? []);
 
@@ -86,7 +89,7 @@ function validate(): boolean {
   return isComplete && (role !== null || nameError === null);
 }
 
-async function run(): Promise<void> {
+async function submit(): Promise<void> {
   const final = role ?? name.trim();
   await model.change('users.setRole', {
     name: final,
@@ -97,15 +100,19 @@ async function run(): Promise<void> {
 }
 </script>
 
-<ChangeForm
+{#snippet reload()}<Button size="sm" testid="users-reload" onclick={onreload}>{w('reload')}</Button>{/snippet}
+
+<FormDialog
+  {...usersFrame(w)}
   title={role === null ? w('roleTitle') : w('roleEditTitle', { name: role })}
-  action={w('save')}
+  submitLabel={w('save')}
   width="720px"
   {validate}
   unchanged={isSame}
   write={{ action: 'users.setRole', clusterId: model.clusterId, subject: role ?? name.trim() }}
-  {run}
-  {onreload}
+  {submit}
+  {call}
+  error={{ action: call.error?.code === 'Conflict' && onreload ? reload : undefined }}
   {onclose}
 >
   {#if role === null}
@@ -169,7 +176,7 @@ async function run(): Promise<void> {
       <PermissionList granted={lost} />
     </div>
   {/if}
-</ChangeForm>
+</FormDialog>
 
 <style>
   .row {

@@ -3,16 +3,17 @@ import { untrack } from 'svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import NewPassword from '#components/controls/NewPassword.svelte';
 import TextField from '#components/controls/TextField.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { Right } from '#contract/users/rights.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { allow, grantedTo, permissionFor, ROOT } from '#lib/permissions.ts';
-import ChangeForm from './ChangeForm.svelte';
 import InlineRole from './InlineRole.svelte';
 import { usersMessages } from './messages.ts';
 import PermissionList from './PermissionList.svelte';
 import { isPassword } from './password-rule.ts';
+import { usersFrame } from './users-frame.ts';
 import type { UsersModel } from './users-model.svelte.ts';
 
 interface Props {
@@ -82,7 +83,7 @@ async function saveRole(): Promise<string> {
   return role;
 }
 
-async function run(): Promise<void> {
+async function submit(): Promise<void> {
   const isNew = user === null;
   const given = { name: user ?? name.trim(), roles: [...roles] };
   if (isNew) {
@@ -93,9 +94,10 @@ async function run(): Promise<void> {
 }
 </script>
 
-<ChangeForm
+<FormDialog
+  {...usersFrame(w)}
   title={user === null ? w('userTitle') : w('rolesTitle', { name: user })}
-  action={w('save')}
+  submitLabel={w('save')}
   {validate}
   unchanged={isSame}
   write={{
@@ -103,7 +105,7 @@ async function run(): Promise<void> {
     clusterId: model.clusterId,
     subject: user ?? name.trim(),
   }}
-  {run}
+  {submit}
   {onclose}
 >
   {#if user === null}
@@ -147,7 +149,7 @@ async function run(): Promise<void> {
       <PermissionList granted={lost} withRole />
     </div>
   {/if}
-</ChangeForm>
+</FormDialog>
 
 <style>
   fieldset {

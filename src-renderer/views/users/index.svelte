@@ -8,6 +8,7 @@ import NewPassword from '#components/controls/NewPassword.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import ReadFailure from '#components/ReadFailure.svelte';
 import Skeleton from '#components/Skeleton.svelte';
@@ -21,7 +22,6 @@ import type { ViewProps } from '#lib/view.ts';
 import { useLastContent } from '#lib/workspace/last-content.svelte.ts';
 import { useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
 import AuthToggleDialog from './AuthToggleDialog.svelte';
-import ChangeForm from './ChangeForm.svelte';
 import KeyAccess from './KeyAccess.svelte';
 import { KeyMap } from './key-map.svelte.ts';
 import LoginForm from './LoginForm.svelte';
@@ -30,6 +30,7 @@ import PermissionsPane from './PermissionsPane.svelte';
 import { isPassword } from './password-rule.ts';
 import RoleForm from './RoleForm.svelte';
 import UserForm from './UserForm.svelte';
+import { usersFrame } from './users-frame.ts';
 import { type Chosen, canSwitchToRoot, UsersModel } from './users-model.svelte.ts';
 
 const { cluster, overview, client }: ViewProps = $props();
@@ -313,13 +314,14 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
     </Dialog>
   {:else if open === 'password' && subject !== null}
     {@const { name } = subject}
-    <ChangeForm
+    <FormDialog
+      {...usersFrame(w)}
       title={w('passwordTitle', { name })}
       intro={w(tableAtOpen.enabled ? 'passwordEffect' : 'passwordRecreates', { name })}
-      action={w('save')}
+      submitLabel={w('save')}
       validate={() => passwordFields?.validate() === true}
       write={{ action: 'users.setPassword', clusterId: cluster.id, subject: name }}
-      run={() => setPassword(name)}
+      submit={() => setPassword(name)}
       onclose={close}
     >
       <div data-autofocus>
@@ -330,27 +332,28 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
           testid="user-password"
         />
       </div>
-    </ChangeForm>
+    </FormDialog>
   {:else if open === 'remove' && subject !== null}
     {@const one = subject}
     {@const { kind, name } = one}
-    <ChangeForm
+    <FormDialog
+      {...usersFrame(w)}
       title={w(kind === 'user' ? 'removeUser' : 'removeRole', { name })}
       intro={kind === 'user'
         ? w('removeUserText', { name })
         : w('removeRoleText', {
             n: (table ?? tableAtOpen).users.filter(({ roles }) => roles.includes(name)).length,
           })}
-      action={w('removeDo')}
+      submitLabel={w('removeDo')}
       danger
       write={{ action: removalOf(kind), clusterId: cluster.id, subject: name }}
-      run={() => remove(one)}
+      submit={() => remove(one)}
       onclose={close}
     >
       {#if kind === 'user' && name === tableAtOpen.me && name !== 'root'}
         <p class="t-warn" data-testid="own-user">{w('ownUser', { name })}</p>
       {/if}
-    </ChangeForm>
+    </FormDialog>
   {/if}
 {/if}
 

@@ -60,8 +60,8 @@ test('a local cluster adds a learner, promotes it, makes it leader and removes a
   await expect(page.getByTestId('member-submit')).toBeEnabled();
   // The user need not wait. Click both buttons in one task, or the operation might finish in between.
   await page.getByTestId('member-dialog').evaluate((dialog) => {
-    for (const id of ['member-submit', 'member-cancel']) {
-      dialog.querySelector<HTMLElement>(`[data-testid="${id}"]`)?.click();
+    for (const button of ['[data-testid=member-submit]', 'footer [data-autofocus] button']) {
+      dialog.querySelector<HTMLElement>(button)?.click();
     }
   });
   await expect(page.getByTestId('member-dialog')).toBeHidden();

@@ -3,18 +3,16 @@ import { untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
 import { type Divergence, type RemovalRisk, removalRisk } from '#common/members/divergence.ts';
 import { type QuorumRisk, quorumEffect } from '#common/members/quorum.ts';
-import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
-import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import WriteDialog from '#components/overlays/WriteDialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { MemberRow, MemberTable } from '#contract/members/members.ts';
 import { parsePeerUrls } from '#contract/members/peer-url.ts';
 import type { ShellText } from '#lib/code/command.ts';
-import { useMessages, useT } from '#lib/context.ts';
+import { useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import { changeCommand, startCommand } from './commands.ts';
 import type { ChangeInput, ChangeKind, Verification } from './members-model.svelte.ts';
@@ -48,7 +46,6 @@ const {
   ondone,
   onclose,
 }: Props = $props();
-const t = useT();
 const w = useMessages(membersMessages);
 
 let name = $state(untrack(() => `member${table.members.length + 1}`));
@@ -58,7 +55,6 @@ let accepted = $state<QuorumRisk | null>(null);
 let acceptedData = $state<RemovalRisk['kind'] | null>(null);
 let deleteData = $state(false);
 const call = new Call();
-const running = $derived(call.isRunning);
 
 const label = $derived(member === null ? '' : member.name || member.id);
 const needsUrls = $derived(kind === 'update' || (kind === 'add' && !managesNodes));
@@ -81,9 +77,7 @@ const dataRisk = $derived(
 const isDataRiskAccepted = $derived(dataRisk !== null && acceptedData === dataRisk.kind);
 const canRun = $derived(
   urls !== null &&
-    !isSame &&
     risk !== 'lastVoter' &&
-    !isChecking &&
     (!needsConsent || insist) &&
     (dataRisk === null || isDataRiskAccepted) &&
     name !== '',
@@ -96,7 +90,7 @@ const WAITS = {
 } as const;
 const RISKS = { upgrade: 'riskUpgrade', crash: 'riskCrash' } as const;
 const promotionRisks = $derived(kind === 'promote' ? (table.promotionRisks ?? []) : []);
-const wait = $derived(running ? table.waiting : null);
+const wait = $derived(call.isRunning ? table.waiting : null);
 const texts = $derived(
   {
     add: {
@@ -138,124 +132,116 @@ const rows = $derived(
 );
 
 async function submit(): Promise<void> {
-  if (!canRun || urls === null) return;
+  if (urls === null) return;
   // Captured now, because the view may show another dialog by the time the change completes.
   const finish = ondone;
   // The table will include the new member, which the command must list only once.
   const command = start;
-  const input = { peerUrls: urls, insist: insist || isDataRiskAccepted, deleteData };
-  const action = kind === 'move' ? 'members.moveLeader' : (`members.${kind}` as const);
-  const result = await call.write({ action, clusterId, subject: label || undefined }, () =>
-    run(input),
-  );
-  if (result.ok) finish(command);
+  await run({ peerUrls: urls, insist: insist || isDataRiskAccepted, deleteData });
+  finish(command);
 }
 </script>
 
-<WriteDialog open title={texts.title} intro={texts.text} locked={running} testid="member-dialog" {onclose}>
-  <div class="parts">
-    {#if kind === 'add' && !managesNodes}
-      <TextField bind:value={name} label={w('fieldName')} width="240px" testid="member-name" />
-    {/if}
-    {#if needsUrls}
-      <TextField
-        bind:value={urlText}
-        label={w('fieldUrls')}
-        error={urlText !== '' && urls === null ? w('urlsError') : null}
-        placeholder="http://10.0.0.4:2380"
-        mono
-        testid="member-urls"
-      />
-    {/if}
-    {#if isChecking}
-      <p class="checking sm dim" role="status" data-testid="member-checking">{w('checking')}</p>
-    {:else if typeof verification === 'object'}
-      <Notice tone="warn" testid="member-unchecked">{w('checkFailed', verification)}</Notice>
-    {/if}
-    {#if rows.length > 0}
-      <dl class="kv" data-testid="quorum-effect">
-        {#each rows as row}
-          <dt>{row.label}</dt>
-          <dd>
-            {row.before === row.after
-              ? row.after
-              : w('change', { before: row.before, after: row.after })}
-          </dd>
-        {/each}
-      </dl>
-    {/if}
-    {#if risk === 'noSpare'}
-      <Notice tone="warn">{w('riskNoSpare')}</Notice>
-    {:else if risk === 'lastVoter'}
-      <Notice tone="danger" testid="member-refusal">{w('riskLastVoter')}</Notice>
-    {:else if needsConsent && effect !== null}
-      {@const { after, failing, unverified } = effect}
-      <Notice tone="danger" testid="member-refusal">
-        {joinSentences(
-          risk === 'noQuorum'
-            ? w('riskNoQuorum', { up: after.up, voters: after.voters, quorum: after.quorum })
-            : w('riskUnverified', { names: unverified.join(', ') }),
-          failing.length === 0 ? '' : w('riskFailing', { n: failing.length, names: failing.join(', ') }),
-        )}
-      </Notice>
-      <Checkbox
-        bind:checked={() => insist, (isChecked) => (accepted = isChecked ? risk : null)}
-        testid="member-insist"
-      >{w(risk === 'noQuorum' ? 'insist' : 'insistUnverified')}</Checkbox>
-    {/if}
-    {#if dataRisk !== null}
-      {@const { kind: danger, names } = dataRisk}
-      <Notice tone="danger" testid="member-data-risk">
-        {w(danger === 'sound' ? 'riskSound' : 'riskUndecided', { name: label, names: names.join(', ') })}
-      </Notice>
-      <Checkbox
-        bind:checked={() => isDataRiskAccepted, (isChecked) => (acceptedData = isChecked ? danger : null)}
-        testid="member-insist-data"
-      >{w('insistData')}</Checkbox>
-    {/if}
-    {#each promotionRisks as promotionRisk (promotionRisk)}
-      <Notice tone="warn" testid="promotion-risk">{w(RISKS[promotionRisk])}</Notice>
-    {/each}
-    {#if kind === 'remove' && member?.node != null}
-      <div>
-        <Checkbox bind:checked={deleteData} testid="member-delete-data">{w('deleteData')}</Checkbox>
-        <p class="sm dim">{w('keepData')}</p>
-      </div>
-    {/if}
-    {#if start !== null}
-      <div class="sm dim">
-        {w('startThere')}
-        <CommandButton command={start} testid="member-start-command" />
-      </div>
-    {/if}
-    {#if wait !== null}<Notice testid="member-waiting">{w(WAITS[wait])}</Notice>{/if}
-    <CallError {call} testid="member-error" text={(error) => w('refused', { error })} />
-  </div>
-  {#snippet footer()}
+<FormDialog
+  write={{ action: kind === 'move' ? 'members.moveLeader' : `members.${kind}`, clusterId, subject: label || undefined }}
+  title={texts.title}
+  intro={texts.text}
+  testid="member-dialog"
+  error={{ testid: 'member-error', text: (error) => w('refused', { error }) }}
+  submitLabel={texts.button}
+  busyLabel={w('working')}
+  submitTestid="member-submit"
+  danger={kind === 'remove'}
+  isConfirmation
+  invalid={isChecking ? w('checking') : !canRun}
+  unchanged={isSame}
+  {call}
+  {submit}
+  {onclose}
+>
+  {#if kind === 'add' && !managesNodes}
+    <TextField bind:value={name} label={w('fieldName')} width="240px" testid="member-name" />
+  {/if}
+  {#if needsUrls}
+    <TextField
+      bind:value={urlText}
+      label={w('fieldUrls')}
+      error={urlText !== '' && urls === null ? w('urlsError') : null}
+      placeholder="http://10.0.0.4:2380"
+      mono
+      testid="member-urls"
+    />
+  {/if}
+  {#if isChecking}
+    <p class="checking sm dim" role="status" data-testid="member-checking">{w('checking')}</p>
+  {:else if typeof verification === 'object'}
+    <Notice tone="warn" testid="member-unchecked">{w('checkFailed', verification)}</Notice>
+  {/if}
+  {#if rows.length > 0}
+    <dl class="kv" data-testid="quorum-effect">
+      {#each rows as row}
+        <dt>{row.label}</dt>
+        <dd>
+          {row.before === row.after
+            ? row.after
+            : w('change', { before: row.before, after: row.after })}
+        </dd>
+      {/each}
+    </dl>
+  {/if}
+  {#if risk === 'noSpare'}
+    <Notice tone="warn">{w('riskNoSpare')}</Notice>
+  {:else if risk === 'lastVoter'}
+    <Notice tone="danger" testid="member-refusal">{w('riskLastVoter')}</Notice>
+  {:else if needsConsent && effect !== null}
+    {@const { after, failing, unverified } = effect}
+    <Notice tone="danger" testid="member-refusal">
+      {joinSentences(
+        risk === 'noQuorum'
+          ? w('riskNoQuorum', { up: after.up, voters: after.voters, quorum: after.quorum })
+          : w('riskUnverified', { names: unverified.join(', ') }),
+        failing.length === 0 ? '' : w('riskFailing', { n: failing.length, names: failing.join(', ') }),
+      )}
+    </Notice>
+    <Checkbox
+      bind:checked={() => insist, (isChecked) => (accepted = isChecked ? risk : null)}
+      testid="member-insist"
+    >{w(risk === 'noQuorum' ? 'insist' : 'insistUnverified')}</Checkbox>
+  {/if}
+  {#if dataRisk !== null}
+    {@const { kind: danger, names } = dataRisk}
+    <Notice tone="danger" testid="member-data-risk">
+      {w(danger === 'sound' ? 'riskSound' : 'riskUndecided', { name: label, names: names.join(', ') })}
+    </Notice>
+    <Checkbox
+      bind:checked={() => isDataRiskAccepted, (isChecked) => (acceptedData = isChecked ? danger : null)}
+      testid="member-insist-data"
+    >{w('insistData')}</Checkbox>
+  {/if}
+  {#each promotionRisks as promotionRisk (promotionRisk)}
+    <Notice tone="warn" testid="promotion-risk">{w(RISKS[promotionRisk])}</Notice>
+  {/each}
+  {#if kind === 'remove' && member?.node != null}
+    <div>
+      <Checkbox bind:checked={deleteData} testid="member-delete-data">{w('deleteData')}</Checkbox>
+      <p class="sm dim">{w('keepData')}</p>
+    </div>
+  {/if}
+  {#if start !== null}
+    <div class="sm dim">
+      {w('startThere')}
+      <CommandButton command={start} testid="member-start-command" />
+    </div>
+  {/if}
+  {#if wait !== null}<Notice testid="member-waiting">{w(WAITS[wait])}</Notice>{/if}
+  {#snippet aside()}
     {#if urls !== null && !(kind === 'add' && managesNodes)}
-      <div class="grow"><CommandButton command={changeCommand(clientSettings, table, { kind, member, name, urls })} /></div>
+      <CommandButton command={changeCommand(clientSettings, table, { kind, member, name, urls })} />
     {/if}
-    <span data-autofocus><Button onclick={onclose} kbd={running ? undefined : 'Esc'} testid="member-cancel">
-      {running ? w('leave') : w('cancel')}
-    </Button></span>
-    <Button
-      variant={kind === 'remove' ? 'dangerFill' : 'primary'}
-      disabled={!canRun}
-      title={isChecking ? w('checking') : isSame ? t('common.unchanged') : undefined}
-      busy={running}
-      busyLabel={w('working')}
-      testid="member-submit"
-      onclick={() => void submit()}
-    >{texts.button}</Button>
   {/snippet}
-</WriteDialog>
+</FormDialog>
 
 <style>
-  .parts {
-    display: flex;
-    flex-direction: column;
-    gap: var(--s-3);
-  }
   /* As high as the numbers that replace it, so that the buttons stay in place. */
   .checking {
     min-height: 86px;

@@ -1,17 +1,14 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import CallError from '#components/CallError.svelte';
+import { Call } from '#api/call.svelte.ts';
 import CodeLine from '#components/commands/CodeLine.svelte';
-import Button from '#components/controls/Button.svelte';
-import CancelButton from '#components/controls/CancelButton.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import WriteDialog from '#components/overlays/WriteDialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { AutoCompactionView } from '#contract/storage/auto-compaction.ts';
 import type { AutoCompaction } from '#contract/storage/storage.ts';
 import { useMessages } from '#lib/context.ts';
-import { whileMounted } from '#lib/while-mounted.ts';
 import { storageToolMessages } from '../tool-messages.ts';
 import { AutoCompactionForm, flagsOf } from './auto-compaction.svelte.ts';
 
@@ -27,31 +24,38 @@ interface Props {
 const { clusterId, now, nodes, set, ondone, onclose }: Props = $props();
 const w = useMessages(storageToolMessages);
 const form = untrack(() => new AutoCompactionForm(now.setting));
-const close = whileMounted(() => onclose());
+const call = new Call();
 
 const setting = $derived(form.setting);
 const isSame = $derived(setting !== undefined && flagsOf(setting) === flagsOf(now.setting));
 
 async function submit(): Promise<void> {
-  if (!(await form.submit(clusterId, set))) return;
-  close();
+  if (setting === undefined) return;
+  await set(setting);
   ondone();
 }
 </script>
 
-<WriteDialog
-  open
+<FormDialog
+  write={{ action: 'storage.setAutoCompaction', clusterId }}
   title={w('autoTitle')}
   intro={w('autoText')}
-  locked={form.call.isRunning}
   testid="auto-dialog"
+  error={{ testid: 'auto-error', text: (error) => w('autoFailed', { error }) }}
+  submitLabel={w('autoSubmit', { n: nodes })}
+  busyLabel={w('autoRunning')}
+  submitTestid="auto-submit"
+  isConfirmation
+  invalid={isSame ? w('autoSame') : setting === undefined}
+  {call}
+  {submit}
   {onclose}
 >
   <div class="choose">
     <Segments
       bind:value={form.mode}
       label={w('autoTitle')}
-      disabled={form.call.isRunning}
+      disabled={call.isRunning}
       options={[
         { value: 'off', label: w('autoOff') },
         { value: 'periodic', label: w('autoPeriodic') },
@@ -64,7 +68,7 @@ async function submit(): Promise<void> {
         label={w('autoPeriodicLabel')}
         hideLabel
         width="100px"
-        disabled={form.call.isRunning}
+        disabled={call.isRunning}
         testid="auto-retention"
       />
       <span class="sm dim">{w('autoPeriodicHint')}</span>
@@ -74,7 +78,7 @@ async function submit(): Promise<void> {
         label={w('autoRevisionLabel')}
         hideLabel
         width="120px"
-        disabled={form.call.isRunning}
+        disabled={call.isRunning}
         testid="auto-retention"
       />
       <span class="sm dim">{w('autoRevisionHint')}</span>
@@ -107,20 +111,7 @@ async function submit(): Promise<void> {
       {w('autoProgress', { node: now.waiting[0] ?? '', at: nodes - now.waiting.length + 1, n: nodes })}
     </Notice>
   {/if}
-  <CallError call={form.call} testid="auto-error" text={(error) => w('autoFailed', { error })} />
-  {#snippet footer()}
-    <span data-autofocus><CancelButton running={form.call.isRunning} {onclose} /></span>
-    <Button
-      variant="primary"
-      disabled={setting === undefined || isSame}
-      title={isSame ? w('autoSame') : undefined}
-      busy={form.call.isRunning}
-      busyLabel={w('autoRunning')}
-      testid="auto-submit"
-      onclick={() => void submit()}
-    >{w('autoSubmit', { n: nodes })}</Button>
-  {/snippet}
-</WriteDialog>
+</FormDialog>
 
 <style>
   .choose {

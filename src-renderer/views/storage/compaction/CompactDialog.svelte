@@ -2,21 +2,18 @@
 import { untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
 import { readableRevisions } from '#common/storage/reclaim.ts';
-import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
-import CancelButton from '#components/controls/CancelButton.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import TextField from '#components/controls/TextField.svelte';
-import WriteDialog from '#components/overlays/WriteDialog.svelte';
+import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { CompactionEffect, RevisionAt } from '#contract/storage/storage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { compactCommand } from '#lib/code/etcdctl.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatDateTime } from '#lib/format.ts';
-import { whileMounted } from '#lib/while-mounted.ts';
 import { storageMessages } from '../messages.ts';
 import { storageToolMessages } from '../tool-messages.ts';
 import { CompactForm } from './compact-form.svelte.ts';
@@ -62,7 +59,6 @@ if (untrack(() => isRecovery)) form.everything();
 const COUNT_DELAY_MS = 300;
 let counted = $state.raw<CompactionEffect | null>(null);
 const counting = new Call();
-const close = whileMounted(() => onclose());
 const target = $derived(form.plan.ok ? form.plan.revision : null);
 
 // Counting puts load on the cluster, so it waits for a pause in typing.
@@ -103,20 +99,25 @@ const problem = $derived.by(() => {
 });
 
 async function submit(): Promise<void> {
-  const wanted = form.plan;
-  const done = await form.submit(clusterId, compact);
-  if (done === null) return;
-  close();
-  ondone(done, wanted.ok && done < wanted.revision);
+  const revision = target;
+  if (revision === null) return;
+  const done = await compact(revision, form.physical);
+  ondone(done, done < revision);
 }
 </script>
 
-<WriteDialog
-  open
+<FormDialog
+  write={{ action: 'storage.compact', clusterId }}
   title={w('compactTitle')}
   intro={w('compactText')}
-  locked={form.call.isRunning}
   testid="compact-dialog"
+  error={{ testid: 'compact-error', text: (error) => w('compactFailed', { error }) }}
+  submitLabel={plan.ok && all !== null ? w('compactButton', { n: plan.lostRevisions }) : w('compactButtonNone')}
+  busyLabel={w('compacting')}
+  submitTestid="compact-submit"
+  danger
+  invalid={problem}
+  {submit}
   {onclose}
 >
   <div class="choose">
@@ -130,7 +131,6 @@ async function submit(): Promise<void> {
       ]}
     />
     {#if form.by === 'revision'}
-      <!-- Enter does not submit here, so that the user reviews the loss before confirming. -->
       <span data-autofocus>
         <TextField
           bind:value={form.revisionText}
@@ -204,26 +204,11 @@ async function submit(): Promise<void> {
       <dd>{w(view.store === 'database' ? 'compactSpaceDatabase' : 'compactSpace')}</dd>
     </dl>
   </div>
-  <CallError call={form.call} testid="compact-error" text={(error) => w('compactFailed', { error })} />
-  {#snippet footer()}
+  {#snippet aside()}
     {#if plan.ok}<CommandButton command={compactCommand(clientSettings, plan.revision, form.physical)} />{/if}
-    <span class="left"><Checkbox bind:checked={form.physical}>{w('compactPhysical')}</Checkbox></span>
-    <CancelButton running={form.call.isRunning} {onclose} />
-    <Button
-      variant="dangerFill"
-      disabled={!plan.ok}
-      title={problem ?? ''}
-      busy={form.call.isRunning}
-      busyLabel={w('compacting')}
-      testid="compact-submit"
-      onclick={submit}
-    >
-      {plan.ok && all !== null
-        ? w('compactButton', { n: plan.lostRevisions })
-        : w('compactButtonNone')}
-    </Button>
+    <Checkbox bind:checked={form.physical}>{w('compactPhysical')}</Checkbox>
   {/snippet}
-</WriteDialog>
+</FormDialog>
 
 <style>
   .choose {
@@ -234,9 +219,5 @@ async function submit(): Promise<void> {
   }
   h3 {
     margin-bottom: var(--s-1);
-  }
-  .left {
-    display: flex;
-    margin-right: auto;
   }
 </style>

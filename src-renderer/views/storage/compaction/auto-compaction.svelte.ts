@@ -1,4 +1,3 @@
-import { Call } from '#api/call.svelte.ts';
 import type { AutoCompaction } from '#contract/storage/storage.ts';
 
 export type AutoMode = 'off' | AutoCompaction['mode'];
@@ -11,7 +10,6 @@ export class AutoCompactionForm {
   /** Each mode has its own field, so that switching modes loses no input. */
   periodic = $state('12h');
   revision = $state('10000');
-  readonly call = new Call();
 
   constructor(now: AutoCompaction | null) {
     if (now === null) return;
@@ -25,17 +23,6 @@ export class AutoCompactionForm {
     const retention = this[mode].trim();
     return PATTERNS[mode].test(retention) ? { mode, retention } : undefined;
   });
-
-  /** Applies the setting. Returns whether it succeeded. */
-  async submit(
-    clusterId: string,
-    set: (setting: AutoCompaction | null) => Promise<unknown>,
-  ): Promise<boolean> {
-    const { setting } = this;
-    if (setting === undefined) return false;
-    const write = { action: 'storage.setAutoCompaction', clusterId } as const;
-    return (await this.call.write(write, () => set(setting))).ok;
-  }
 }
 
 /** Returns the equivalent node flags. */

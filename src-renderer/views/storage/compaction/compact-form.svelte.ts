@@ -1,4 +1,3 @@
-import { Call } from '#api/call.svelte.ts';
 import type { RevisionAt } from '#contract/storage/storage.ts';
 import { parseInteger } from '#lib/text/whole-number.ts';
 import { type CompactChoice, type CompactPlan, planCompaction } from './compact-plan.ts';
@@ -19,7 +18,6 @@ export class CompactForm {
   keepText = $state(String(DEFAULT_KEEP));
   timeText = $state('10');
   physical = $state(true);
-  readonly call = new Call();
   readonly #range: () => StoreRange;
   readonly #timeline: () => readonly RevisionAt[];
   readonly #nowMs: () => number;
@@ -48,18 +46,6 @@ export class CompactForm {
   everything(): void {
     this.by = 'revision';
     this.revisionText = String(this.#range().revision);
-  }
-
-  /** Compacts and returns the revision that was used, or null on failure. */
-  async submit(
-    clusterId: string,
-    compact: (revision: number, physical: boolean) => Promise<number>,
-  ): Promise<number | null> {
-    const { plan } = this;
-    if (!plan.ok) return null;
-    const write = { action: 'storage.compact', clusterId } as const;
-    const result = await this.call.write(write, () => compact(plan.revision, this.physical));
-    return result.ok ? result.value : null;
   }
 
   #choice(): CompactChoice {

@@ -1,6 +1,7 @@
 <!-- A list that follows a stream, with the detail of one row below it. Its pane must be the container `stream-pane`. -->
 <script lang="ts">
 import { type Snippet, tick, untrack } from 'svelte';
+import { closeWhenUnlisted } from '#lib/close-when-unlisted.svelte.ts';
 import type { Hidden } from '#lib/hidden.ts';
 import type { Anchor } from '../overlays/Popover.svelte';
 import HideMenu from './HideMenu.svelte';
@@ -30,7 +31,7 @@ interface Props {
   onrange?: (from: number, to: number) => void;
   /** Called when the user scrolls away from the end, and when the list is at its end again. */
   onscrolled: (atEnd: boolean) => void;
-  /** Called for Escape while the list is frozen. */
+  /** Called for Escape while the list is frozen, and when a filter hides the open row. */
   onescape: () => void;
   /** Returns what a row's menu offers to hide. */
   offerToHide: (index: number) => readonly Hidden[];
@@ -100,6 +101,11 @@ function onkey(event: KeyboardEvent): void {
   event.preventDefault();
   onescape();
 }
+
+closeWhenUnlisted(
+  () => ({ id: isOpen || null, isListed: selected >= 0 }),
+  () => onescape(),
+);
 
 // Scrolls to the end when the list resumes, even if no rows were buffered.
 $effect(() => {

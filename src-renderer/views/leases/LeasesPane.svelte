@@ -8,6 +8,7 @@ import SampleButton from '#components/sample/SampleButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { formatLeaseId, leaseIdReadings } from '#contract/leases/lease-id.ts';
+import { closeWhenUnlisted } from '#lib/close-when-unlisted.svelte.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { afterLastRow } from '#lib/last-row.svelte.ts';
 import { hasOutage } from '#lib/outage.svelte.ts';
@@ -74,6 +75,16 @@ const [unlistedId] = $derived(
   table.scope !== undefined || table.isCut ? leaseIdReadings(table.query.trim()) : [],
 );
 
+const isOpenListed = $derived(
+  table.filter === 'ended'
+    ? model.ended.search(table.words).some(({ id }) => id === table.openId)
+    : table.openId !== null && rows.some(({ row }) => row.id === table.openId),
+);
+
+closeWhenUnlisted(
+  () => ({ id: table.openId, isListed: isOpenListed, filter: `${table.filter} ${table.query}` }),
+  () => model.close(),
+);
 afterLastRow(
   () => rows.length > 0,
   () => search?.focus(),

@@ -10,7 +10,7 @@ import { type Columns, grow } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { displayBytes, displayShort } from '#lib/bytes.ts';
 import { linesOf } from '#lib/code/command.ts';
 import { leaseCommand } from '#lib/code/etcdctl.ts';
 import { useMessages } from '#lib/context.ts';
@@ -21,6 +21,8 @@ import { keysText } from './summary.ts';
 
 interface Props {
   plan: RevokePlan;
+  /** The name of the lock that the user has chosen to release. */
+  lock?: Uint8Array | undefined;
   clientSettings: ClientSettings;
   /** Describes the matching leases that Select all has left out. */
   omission?: string;
@@ -30,12 +32,20 @@ interface Props {
   holders?: Snippet<[lease: string]> | undefined;
 }
 
-const { plan, clientSettings, omission = '', ondone, onclose, holders }: Props = $props();
+const { plan, lock, clientSettings, omission = '', ondone, onclose, holders }: Props = $props();
 const w = useMessages(leasesMessages);
 const close = whileMounted(() => onclose());
 
+const MAX_TITLE_KEY_CHARS = 80;
+
 const n = $derived(plan.ids.length);
-const title = $derived(w('revokeTitle', { n, id: formatLeaseId(plan.ids[0] ?? '0') }));
+const title = $derived.by(() => {
+  const id = formatLeaseId(plan.ids[0] ?? '0');
+  const key = lock ?? plan.sample[0]?.key;
+  if (n !== 1 || key === undefined) return w('revokeTitle', { n, id });
+  const name = displayShort(key, MAX_TITLE_KEY_CHARS);
+  return lock ? w('revokeTitleLock', { name, id }) : w('revokeTitleKey', { name, id });
+});
 const keys = $derived(keysText(plan.keyCount, w));
 const isChecked = $derived(plan.phase === 'ready' || plan.isRevoking);
 const submitLabel = $derived.by(() => {

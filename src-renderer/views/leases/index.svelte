@@ -16,7 +16,7 @@ import GrantDialog from './GrantDialog.svelte';
 import LeasesPane from './LeasesPane.svelte';
 import { LeasesModel } from './leases-model.svelte.ts';
 import LocksPane from './locks/LocksPane.svelte';
-import { LocksModel } from './locks/locks-model.svelte.ts';
+import { type LockItem, LocksModel } from './locks/locks-model.svelte.ts';
 import { locksMessages } from './locks/messages.ts';
 import { leasesMessages } from './messages.ts';
 import PausedHolders from './PausedHolders.svelte';
@@ -66,6 +66,8 @@ const TICK_MS = 200;
 
 let granting = $state(false);
 let revoking = $state.raw<RevokePlan | null>(null);
+/** The lock whose holder's lease is being revoked. */
+let released = $state.raw<LockItem>();
 let search: HTMLInputElement | undefined = $state();
 let list: LeasesPane | undefined = $state();
 
@@ -204,14 +206,23 @@ function show(next: Tab): void {
   tab = next;
 }
 
+/** Clears the filter, which may hide the lease. */
+function showLease(id: string): void {
+  table.query = '';
+  table.filter = 'all';
+  model.open(id);
+  show('leases');
+}
+
 function grant(): void {
   if (canWrite && refusal === '') granting = true;
 }
 
-function revoke(ids: readonly string[]): void {
+function revoke(ids: readonly string[], lock?: LockItem): void {
   if (ids.length === 0 || !isWritable) return;
   const plan = model.planRevoke(ids);
   revoking = plan;
+  released = lock;
   void plan.check();
 }
 </script>
@@ -257,11 +268,8 @@ function revoke(ids: readonly string[]): void {
       model={locks}
       {holders}
       {cluster}
-      onrevoke={isWritable ? (id) => revoke([id]) : null}
-      onlease={(id) => {
-        model.open(id);
-        show('leases');
-      }}
+      onrevoke={isWritable ? (id, lock) => revoke([id], lock) : null}
+      onlease={showLease}
     />
   {:else}
     <LeasesPane bind:this={list} bind:search {model} {cluster} {refusal} {isWritable} roles={locks.roles} onrevoke={revoke} />
@@ -275,8 +283,7 @@ function revoke(ids: readonly string[]): void {
     grant={(ttl, id) => model.grant(ttl, id)}
     ondone={(id, ttl) => {
       // Open the new lease, so that the user can copy its ID.
-      model.open(id);
-      show('leases');
+      showLease(id);
       app.toasts.done(w('granted1', { id: formatLeaseId(id), ttl: formatTtl(ttl, app.i18n.language) }));
     }}
     onclose={() => (granting = false)}
@@ -285,6 +292,7 @@ function revoke(ids: readonly string[]): void {
   <RevokeDialog
     omission={revoking.ids.length > 1 ? omissionText(table, w) : ''}
     plan={revoking}
+    lock={released?.name}
     {holders}
     clientSettings={cluster}
     ondone={(ids, keys) => {

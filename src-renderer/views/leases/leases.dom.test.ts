@@ -239,6 +239,29 @@ test('finds a name that may be a registry, shows its queue, and warns before a r
   );
 });
 
+test('releases only a listed lock, and names it in the confirmation', async () => {
+  const { fake, page, textOf } = open({ tab: 'locks' });
+  const locks = ['/election/sched', '/services/leader'].map((name) =>
+    lockOf({ name: utf8Encode(name), lease: { ttl: 20, grantedTtl: 30 } }),
+  );
+  fake.lastStream('leases.locks').push({ locks, checked: 2, leases: 2, isPartial: false });
+  expect(await textOf('lock-detail')).toContain('/election/sched');
+  await page.type('locks-search', 'nothing');
+  expect(page.view.querySelector('[data-testid=lock-detail]')).toBeNull();
+  await page.type('locks-search', 'leader');
+  expect(await textOf('lock-detail')).toContain('/services/leader');
+  await page.click('lock-release');
+  expect(await textOf('revoke-dialog')).toContain('Release /services/leader by revoking lease');
+});
+
+test('closes the drawer of a lease that the search hides', async () => {
+  const { page } = open({ id: ROW.id });
+  await page.type('leases-search', 'job');
+  await page.find('lease-drawer');
+  await page.type('leases-search', 'other');
+  expect(page.view.querySelector('[data-testid=lease-drawer]')).toBeNull();
+});
+
 test('opens a lease that is granted from the tab of locks', async () => {
   const { fake, page } = open({ tab: 'locks' });
   fake.answer('leases.grant', () => ({ id: ROW.id, ttl: 60 }));

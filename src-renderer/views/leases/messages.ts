@@ -210,6 +210,8 @@ const en = {
   retry: 'Try again',
 
   revokeTitle: { one: 'Revoke lease {id}', other: 'Revoke {n} leases' },
+  revokeTitleKey: 'Revoke lease {id} of {name}',
+  revokeTitleLock: 'Release {name} by revoking lease {id}',
   revokeChecked: 'Checked just now. Nothing has been changed yet.',
   revokeNewKeys: 'More keys were attached after the preview. Review the list and confirm again.',
   revokeChecking: 'Reading the attached keys',
@@ -424,6 +426,8 @@ const zh: Translation<typeof en> = {
   retry: '重试',
 
   revokeTitle: { one: '撤销租约 {id}', other: '撤销 {n} 个租约' },
+  revokeTitleKey: '撤销 {name} 的租约 {id}',
+  revokeTitleLock: '释放 {name}（撤销租约 {id}）',
   revokeChecked: '刚刚核对。尚未作任何改动。',
   revokeNewKeys: '预览之后又绑定了新的键。请核对列表后再次确认。',
   revokeChecking: '正在读取绑定的键',

@@ -16,6 +16,7 @@ import Skeleton from '#components/Skeleton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { displayText } from '#lib/bytes.ts';
 import { copyText } from '#lib/clipboard.ts';
+import { closeWhenUnlisted } from '#lib/close-when-unlisted.svelte.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClock, formatClockMs } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
@@ -95,6 +96,10 @@ useRouteParams({
   steps: ['node', 'line'],
 });
 if (buffer.paused) buffer.startPaused(Date.now());
+closeWhenUnlisted(
+  () => ({ id: openId, isListed: selected >= 0 }),
+  () => (openId = null),
+);
 
 $effect(() =>
   registerAll(app.shortcuts, [

@@ -49,6 +49,15 @@ test('two clicks hide the busiest folders, which then do not count as new events
   expect([listed(), session.events.arrived]).toEqual([[21], arrived + 1]);
 });
 
+test('the detail of an event closes once the search hides the event', async () => {
+  const { view, find, type, session } = watch(['/a', '/b']);
+  session.select(session.events.at(0)?.seq ?? -1);
+  await type('watch-search', '/a');
+  await find('watch-detail');
+  await type('watch-search', '/b');
+  expect(view.querySelector('[data-testid=watch-detail]')).toBeNull();
+});
+
 test('the keys that one revision deleted are not offered as noise', async () => {
   const { click, bench, listed } = watch(['/beat', '/beat', '/beat']);
   const names = ['a', 'b', 'c'].flatMap((folder) => [1, 2, 3].map((i) => `/shop/${folder}/${i}`));

@@ -20,7 +20,7 @@ interface Props {
   /** The time left on the holder's lease; null without a lease and in a snapshot, and negative if overdue. */
   leftMs: number | null;
   state: ShownState;
-  onrevoke: ((lease: string) => void) | null;
+  onrevoke: ((lease: string, lock: LockItem) => void) | null;
   onlease: (lease: string) => void;
   /** Describes the holders of a lease, next to the button that releases it. */
   holders?: Snippet<[lease: string]> | undefined;
@@ -147,7 +147,7 @@ function open({ key }: Contender): void {
       {#if canRelease}<p class="xs dim">{w('releaseText')}</p>{/if}
       <Button testid="lock-lease" onclick={() => onlease(id)}>{w('showLease')}</Button>
       {#if canRelease}
-        <Button variant="danger" testid="lock-release" onclick={() => onrevoke?.(id)}>{w('release')}</Button>
+        <Button variant="danger" testid="lock-release" onclick={() => onrevoke?.(id, lock)}>{w('release')}</Button>
       {/if}
     </footer>
   {/if}

@@ -7,13 +7,14 @@ import EmptyState from '#components/EmptyState.svelte';
 import ReadFailure from '#components/ReadFailure.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { closeWhenUnlisted } from '#lib/close-when-unlisted.svelte.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import ListSearch from '../ListSearch.svelte';
 import LockDetail from './LockDetail.svelte';
 import LockList from './LockList.svelte';
-import type { LocksModel } from './locks-model.svelte.ts';
+import type { LockItem, LocksModel } from './locks-model.svelte.ts';
 import { locksMessages } from './messages.ts';
 import PossibleLocks from './PossibleLocks.svelte';
 
@@ -22,7 +23,7 @@ interface Props {
   cluster: ClusterSummary;
   search?: HTMLInputElement | undefined;
   /** Null if leases cannot be revoked on this cluster. */
-  onrevoke: ((lease: string) => void) | null;
+  onrevoke: ((lease: string, lock: LockItem) => void) | null;
   onlease: (lease: string) => void;
   /** Describes the holders of a lease, next to the button that releases it. */
   holders?: Snippet<[lease: string]> | undefined;
@@ -40,6 +41,15 @@ $effect.pre(() => {
 });
 const gap = $derived(list?.isPartial ? w('partial') : list?.scope && w('onlyReadable'));
 const method = $derived(joinSentences(w('method'), ...(gap ? [gap] : [])));
+
+// A released lock keeps the pane, which then reports that.
+closeWhenUnlisted(
+  () => ({ id: model.chosen?.id ?? null, isListed: model.isChosenVisible, filter: model.query }),
+  () => model.chooseFirst(),
+);
+$effect.pre(() => {
+  if (model.chosenId === null && model.visible.length > 0) model.chooseFirst();
+});
 </script>
 
 {#if list === null && model.problem !== null}

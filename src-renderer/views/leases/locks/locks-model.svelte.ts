@@ -70,6 +70,10 @@ export class LocksModel {
     [...this.items, ...this.possible].find(({ id }) => id === this.chosenId) ?? null,
   );
 
+  readonly isChosenVisible: boolean = $derived(
+    [...this.visible, ...this.visiblePossible].some(({ id }) => id === this.chosenId),
+  );
+
   /** By lease ID. A lease that contends for several locks is listed with one that it holds, if any. */
   readonly roles: ReadonlyMap<string, LockRole> = $derived.by(() => {
     const roles = new Map<string, LockRole>();
@@ -97,7 +101,7 @@ export class LocksModel {
       const wasListed = this.chosen !== null;
       this.#update();
       // A lock that only the previous lookup had found has not been released.
-      if (isFirst && wasListed && this.chosen === null) this.chosenId = this.items[0]?.id ?? null;
+      if (isFirst && wasListed && this.chosen === null) this.chooseFirst();
       isFirst = false;
     };
     if (prefix === '') {
@@ -112,6 +116,10 @@ export class LocksModel {
       clearTimeout(timer);
       this.#lookup.cancel();
     };
+  }
+
+  chooseFirst(): void {
+    this.chosenId = this.visible[0]?.id ?? null;
   }
 
   stop(): void {
@@ -147,7 +155,7 @@ export class LocksModel {
     const sorted = [...merged.values()].sort((a, b) => compareBytes(a.name, b.name));
     this.items = sorted.filter(({ isPossible }) => !isPossible);
     this.possible = sorted.filter(({ isPossible }) => isPossible);
-    this.chosenId ??= this.items[0]?.id ?? null;
+    if (this.chosenId === null) this.chooseFirst();
   }
 
   /** Converts a result only once, because its times refer to its arrival. `before` has the earlier expiry times. */

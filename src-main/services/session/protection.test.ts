@@ -184,6 +184,11 @@ describe('capabilities', () => {
     await expect(run('nodes.kill', 'farProd')).rejects.toMatchObject({ code: 'PermissionDenied' });
   });
 
+  it('let a read-only connection be removed, but not a read-only local cluster', async () => {
+    await expect(run('clusters.remove', 'farProd')).resolves.toBeUndefined();
+    await expect(run('clusters.remove', 'prod')).rejects.toThrow('marked read-only');
+  });
+
   it('are only declared by calls and streams that name a cluster', () => {
     for (const [name, { needs, input }] of declared) {
       if (needs !== undefined) expect(input.shape, name).toHaveProperty('clusterId');

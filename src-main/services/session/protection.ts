@@ -116,6 +116,8 @@ export function protectClusters<F extends Feature>(
     let cluster = protectionOf(clusterId);
     // The handler reports an unknown cluster.
     if (cluster === null) return;
+    // Removing a connection writes nothing to its cluster. A guarded one still needs its confirmation.
+    if (removesConnection(declared, cluster)) cluster = { ...cluster, readOnly: false };
     // A call that fails anyway must not contact the server. kine, however, may have been replaced by etcd.
     if (cluster.server !== 'kine') checkDeclaration(cluster, { effect, needs }, confirmed);
     if (isRefusedByKine(declared)) {
@@ -213,9 +215,12 @@ function checkProtection(cluster: Protection, effect: Effect, confirm: string | 
   throw failure('Unconfirmed', clustersMessage(key, { name }));
 }
 
+function removesConnection(declared: Declared, cluster: ConnectionType): boolean {
+  return declared === CLUSTER_CALLS['clusters.remove'] && !can(cluster, 'processes');
+}
+
 function changesOnlyConnection(declared: Declared, cluster: ConnectionType): boolean {
-  if (declared === CLUSTER_CALLS['clusters.remove']) return !can(cluster, 'processes');
-  return declared === CLUSTER_CALLS['clusters.unguard'];
+  return removesConnection(declared, cluster) || declared === CLUSTER_CALLS['clusters.unguard'];
 }
 
 /** The owner of a local cluster may stop its nodes, whatever other connections lead to it, unless that deletes data. */

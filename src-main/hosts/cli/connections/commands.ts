@@ -1,7 +1,6 @@
 /** Implements the `raftdeck connections` commands that change no settings. */
 
 import { resolve } from 'node:path';
-import { CodedError } from '#base/errors.ts';
 import { shownName } from '#common/escapes.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractClient } from '../../control/client.ts';
@@ -80,12 +79,7 @@ export interface RemoveFlags extends CommonFlags {
 export async function remove(wanted: string, flags: RemoveFlags, output: Output): Promise<number> {
   // The folder is not locked while the prompt waits.
   const { id, name, undoOperations, text } = await withSharedFolder(flags, async (client) => {
-    const { id, name, readOnly } = (await findSaved(client, wanted)).cluster;
-    if (readOnly) {
-      const args = ['connections', 'edit', wanted, '--no-read-only'];
-      const hint = `first run: ${suggest(args, dataDirFlag(flags))}`;
-      throw new CodedError('ReadOnly', `${name} is marked read-only`, { hint });
-    }
+    const { id, name } = (await findSaved(client, wanted)).cluster;
     return { id, name, ...(await removedData(client, id)) };
   });
   const plan = `Removing the connection also deletes ${text}.\n`;

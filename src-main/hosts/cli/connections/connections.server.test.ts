@@ -64,7 +64,7 @@ describe.skipIf(!hasEtcd)('raftdeck connections', () => {
     const flags = '--timeout 9 --metrics-endpoints 127.0.0.1:1 --read-only --require-confirmation';
     await run(`connections add far --endpoints ${open.clientUrl} ${flags}`);
     expect((await run('keys put k v --cluster far')).stderr).toContain('read-only');
-    expect((await run('connections remove far --yes')).stderr).toContain('--no-read-only');
+    expect((await run('connections remove far --yes')).stderr).toContain('--confirm');
     const unguard = 'connections edit far --no-require-confirmation';
     expect((await run(`${unguard} --keepalive 20`)).code).toBe(2);
     expect(await saved()).toMatchObject({ requiresConfirmation: true, keepAliveSeconds: null });

@@ -106,7 +106,10 @@ export class ClusterLogins {
   #exclusively(id: string, action: (cluster: Cluster) => Promise<void>): Promise<void> {
     const cluster = this.#get(id);
     const queue = this.#queues.getOrInsertComputed(cluster, () => new Sequencer());
-    return queue.take(() => action(cluster));
+    return queue.take(() => {
+      cluster.monitor.setChangingLogin(true);
+      return action(cluster).finally(() => cluster.monitor.setChangingLogin(false));
+    });
   }
 
   /** Copies the saved login to a local cluster that has the same users. */

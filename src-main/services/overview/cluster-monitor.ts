@@ -333,6 +333,12 @@ export class ClusterMonitor implements Disposable {
     this.#publishSoon();
   }
 
+  /** While it is set, a rejected request does not mean that the user must log in. */
+  setChangingLogin(isChanging: boolean): void {
+    this.#sources.isChangingLogin = isChanging;
+    this.#publishSoon();
+  }
+
   /** Attributes the member's missing responses to a defragmentation until the result is disposed of. */
   defragmenting(member: string): Disposable {
     return this.#sampler.defragmenting(member);

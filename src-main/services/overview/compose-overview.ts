@@ -27,6 +27,8 @@ export interface OverviewSources {
   sampler: MemberSampler;
   state: ClusterState;
   quotaWarning: QuotaWarning | null;
+  /** The app is changing the cluster's authentication, and has yet to switch to the matching login. */
+  isChangingLogin?: boolean;
   growth?: GrowthEvidence | undefined;
   hasAutoCompaction?: (() => boolean) | undefined;
 }
@@ -98,7 +100,9 @@ function summarize(
     members.some(({ reach, error }) => reach === 'refuses' && error !== null);
   // A login cannot succeed during an outage, and the app logs in automatically after it has secured a cluster.
   const canLogIn = upCount > 0 && health !== 'noQuorum' && health !== 'noDatabase';
-  const needsLogin = isRejected && canLogIn && traits.securing === undefined;
+  const isSettled = !sources.isChangingLogin;
+  const needsLogin = isRejected && isSettled && canLogIn && traits.securing === undefined;
+  const refused = tokens?.isRefused && isSettled ? tokens : null;
   return {
     id: sources.id,
     ...traits,
@@ -114,8 +118,8 @@ function summarize(
     ...(findings.length === 0 ? {} : { findings }),
     ...(isImpaired && isLeaderUnknown(sources, current) ? { isLeaderUnknown: true } : {}),
     ...lastCrashOf(members),
-    ...(tokens?.isRefused ? { refusedUser: tokens.user } : {}),
-    ...(tokens?.isRefused && !tokens.hasPassword ? { lacksPassword: true as const } : {}),
+    ...(refused ? { refusedUser: refused.user } : {}),
+    ...(refused && !refused.hasPassword ? { lacksPassword: true as const } : {}),
     ...(needsLogin ? { needsLogin: true as const } : {}),
     ...(missing === null ? {} : { missingKey: missing }),
     ...(quotaWarning === null ? {} : { quotaWarning }),

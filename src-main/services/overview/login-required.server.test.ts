@@ -1,10 +1,11 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { hasEtcd } from '#remote/testing/etcd.ts';
 import { enableAuth } from '#remote/testing/etcdctl.ts';
 import { tempDir } from '#supervisor/testing/fixtures.ts';
 import { etcdctl, startMember, TestCluster } from '#test/support/cluster.ts';
 import { builtEtcd } from '#test/support/etcd-versions.ts';
 import { inFull } from '#test/support/full.ts';
+import { ClusterLogins } from '../clusters/cluster-logins.ts';
 import { hasLeader, openApp, openAppOn, TestClient } from '../testing/client.ts';
 
 it.runIf(hasEtcd)('reports a required login only while it is required', inFull, async () => {
@@ -30,6 +31,31 @@ it.runIf(hasEtcd)('reports a required login only while it is required', inFull, 
   await becomes('login');
   await member.kill();
   await becomes('unreachable');
+});
+
+it('requires no login while the app changes its own password', inFull, async () => {
+  const app = await openApp(await tempDir());
+  onTestFinished(() => app.close());
+  const client = new TestClient(app);
+  const { id: clusterId } = await client.call('clusters.createLocal', { name: 'dev', nodes: 1 });
+  await client.overviewWhere(clusterId, hasLeader, 'a leader');
+  await client.call('users.enable', { clusterId, password: 'old' });
+  const cluster = app.clusters.get(clusterId);
+  const { switchTo } = ClusterLogins.prototype;
+  let summary = cluster.monitor.summary();
+  // As on a loaded machine, a request is rejected before the app has switched to the new password.
+  const spy = vi.spyOn(ClusterLogins.prototype, 'switchTo');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(async function (this: ClusterLogins, ...login) {
+    await expect(client.call('users.table', { clusterId })).rejects.toMatchObject({
+      code: 'Unauthenticated',
+    });
+    summary = cluster.monitor.overview().cluster;
+    return switchTo.apply(this, login);
+  });
+  await client.call('users.setPassword', { clusterId, name: 'root', password: 'new' });
+  expect([summary.needsLogin, summary.refusedUser]).toEqual([undefined, undefined]);
+  expect(await client.call('users.table', { clusterId })).toMatchObject({ me: 'root' });
 });
 
 it.runIf(hasEtcd)('reports a lost quorum to a user who can read no key', inFull, async () => {

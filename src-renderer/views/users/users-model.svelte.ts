@@ -49,6 +49,7 @@ export class UsersModel {
   readonly #reading = new Call();
   /** A fingerprint of the cluster state at the last read. */
   #state = '';
+  #runningChanges = 0;
   #stopPolling = (): void => {};
   #isDisposed = false;
 
@@ -80,6 +81,8 @@ export class UsersModel {
 
   async read(options: { isPoll?: true } = {}): Promise<void> {
     this.#stopPolling();
+    // During a change, the app's own login may be rejected for a moment.
+    if (this.#runningChanges > 0) return;
     const { clusterId } = this;
     const result = await this.#reading.read(() =>
       this.#client.call('users.table', { clusterId, ...options }),
@@ -118,9 +121,12 @@ export class UsersModel {
     name: N,
     input: Omit<CallInput<N>, 'clusterId'>,
   ): Promise<void> {
+    this.#runningChanges++;
+    this.#reading.reset();
     try {
       await this.#client.call(name, { clusterId: this.clusterId, ...input } as CallInput<N>);
     } finally {
+      this.#runningChanges--;
       await this.read();
     }
   }

@@ -18,6 +18,17 @@ test.each([
   expect(model.needsLogin).toBe(isOffered);
 });
 
+test('offers no login for a read that a running change has caused to be rejected', async () => {
+  const fake = new FakeClient();
+  const model = new UsersModel(fake.client, 'c1');
+  const reading = model.read();
+  void model.change('users.enable', { password: 'word' });
+  fake.lastCall('users.table').reject(new ContractCallError('Unauthenticated', 'refused'));
+  await reading;
+  model.refresh();
+  expect([model.needsLogin, fake.calls.at(-1)?.name]).toEqual([false, 'users.enable']);
+});
+
 test('users are reloaded when securing finishes, and not requested while the cluster is stopped', async () => {
   const fake = new FakeClient();
   const table = { me: null, isPartial: false, users: [], roles: [] };

@@ -64,6 +64,7 @@ export interface CheckedSnapshot {
   members: StoredMember[];
   /** NOSPACE or CORRUPT. */
   alarms: string[];
+  likelyClusterId: string;
 }
 
 /** Also has what tells the databases of one cluster apart. */

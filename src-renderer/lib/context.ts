@@ -61,7 +61,10 @@ export interface Samples {
 export interface AppContext {
   /** The selected cluster. */
   readonly cluster: ClusterSummary | null;
-  readonly clusters: { byId(id: string): ClusterSummary | null };
+  readonly clusters: {
+    readonly list: readonly ClusterSummary[];
+    byId(id: string): ClusterSummary | null;
+  };
   /** The nodes of the selected cluster that have injected link or disk faults. */
   readonly faults: readonly NodeFaults[];
   /** Null until the main process has responded. */

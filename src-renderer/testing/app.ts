@@ -3,6 +3,7 @@
 import { type Component, flushSync, mount, unmount } from 'svelte';
 import { expect, onTestFinished } from 'vitest';
 import ToastHost from '#components/overlays/ToastHost.svelte';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { type AppContext, type RetainedState, setAppContext } from '#lib/context.ts';
 import { I18n } from '#lib/i18n/i18n.svelte.ts';
 import { Shortcuts } from '#lib/keyboard.ts';
@@ -11,10 +12,14 @@ import { Toasts } from '#lib/toasts.svelte.ts';
 import { summary } from './fake-client.ts';
 import { render } from './render.ts';
 
+export function clusterList(list: readonly ClusterSummary[]): AppContext['clusters'] {
+  return { list, byId: (id) => list.find((cluster) => cluster.id === id) ?? null };
+}
+
 /** Returns a context whose only cluster is `change.cluster`, by default `summary()`. */
 export function fakeApp(change: Partial<AppContext> = {}): AppContext {
   const { cluster = summary() } = change;
-  const { clusters = { byId: (id) => (id === cluster?.id ? cluster : null) } } = change;
+  const { clusters = clusterList(cluster === null ? [] : [cluster]) } = change;
   const storage = memoryStorage();
   const kept = new Map<string, RetainedState>();
   const ignore = () => {};

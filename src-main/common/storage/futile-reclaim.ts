@@ -4,7 +4,7 @@ import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 import { WARN_SHARE } from './quota-warning.ts';
 import { readableRevisions } from './reclaim.ts';
 
-/** A file that has changed by more than this fraction since a scan needs a new scan. */
+/** A database that has changed by more than this fraction of its size since a scan needs a new scan. */
 const DRIFT_SHARE = 0.05;
 
 /** Returns whether the scan still describes the database. Only a scan of this visit may be a few writes behind. */
@@ -12,7 +12,11 @@ export function isCurrent(scan: UsageScan, view: StorageView, isOwnScan: boolean
   if (scan.compactRevision < (view.compactRevision ?? 0)) return false;
   const sizeBytes = Math.max(0, ...view.members.map(({ dbSizeBytes }) => dbSizeBytes));
   const driftBytes = Math.abs(sizeBytes - (scan.file?.totalBytes ?? sizeBytes));
-  return driftBytes <= DRIFT_SHARE * sizeBytes && (isOwnScan || scan.revision >= view.revision);
+  if (driftBytes > DRIFT_SHARE * sizeBytes) return false;
+  if (scan.revision >= view.revision) return true;
+  // A deletion does not shrink the file, so only the number of keys reveals it.
+  const deleted = scan.totals.keys - (view.keyCount ?? scan.totals.keys);
+  return isOwnScan && deleted * scan.maxKeyBytes <= DRIFT_SHARE * sizeBytes;
 }
 
 /** Returns a low estimate of the size after a reclaim if that would still be nearly full, and null otherwise. */

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { type Calls, gives } from '../define.ts';
 import { inCluster } from '../fields.ts';
+import type { SnapshotInfo } from '../snapshots/info.ts';
 
 export interface Backup {
   /** An absolute path. */
@@ -36,7 +37,7 @@ export interface BackupStatus extends BackupRecord {
 }
 
 /** The facts in a backup file that its restore commands need. */
-export interface BackupContents {
+export interface BackupContents extends Pick<SnapshotInfo, 'backupOf' | 'likelyClusterId'> {
   revision: number;
   keys: number;
   /** The cluster version, such as 3.5; null if the file does not record it. */

@@ -73,6 +73,8 @@ export interface UsageScan {
   file: FileSplit | null;
   /** Small entries were dropped to bound memory, so an entry may be this many bytes larger than reported. */
   maxErrorBytes: number;
+  /** The largest current key with its value, which limits what one deletion frees. */
+  maxKeyBytes: number;
 }
 
 export interface UsageOutline {

@@ -11,6 +11,7 @@ import {
   rowOf,
 } from '../bolt/pages.ts';
 import { getRevisions, type Scanned, scanDatabase, scanFailure } from './scan.ts';
+import { likelyClusterId } from './small-buckets.ts';
 import type { Versions } from './versions.ts';
 
 const REASONS: readonly string[] = ['notBolt', 'notEtcd', 'truncated', 'damaged', 'busy'];
@@ -36,7 +37,14 @@ export function checkScanned(scanned: Scanned, fd: number): CheckedSnapshot {
   if (!roots.every((root) => isOrdered(reader, root))) throw scanFailure('damaged');
   const { revision } = getRevisions(scanned);
   const counts = countKeys(scanned.versions);
-  return { revision, ...counts, etcdVersion, members: [...members.values()], alarms: [...alarms] };
+  return {
+    revision,
+    ...counts,
+    etcdVersion,
+    members: [...members.values()],
+    alarms: [...alarms],
+    likelyClusterId: likelyClusterId(scanned),
+  };
 }
 
 /** Counts the keys whose newest version is not a deletion. */

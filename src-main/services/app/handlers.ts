@@ -45,6 +45,7 @@ export function createHandlers(
       async () =>
         (await import('../backups/handlers.ts')).backupHandlers(
           cluster,
+          (path) => clusters.snapshots.backupOf(path),
           info.dataDir,
           packageRoot(),
         ),

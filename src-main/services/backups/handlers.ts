@@ -11,6 +11,7 @@ import { scheduledProgram } from './scheduled-program.ts';
 /** `root` is the folder of package.json. */
 export function backupHandlers(
   cluster: ClusterLookup<{ id: string }>,
+  backupOf: (path: string) => Promise<string | undefined>,
   dataDir: string,
   root: string,
 ): FeatureHandlers<`backups.${string}`> {
@@ -19,6 +20,7 @@ export function backupHandlers(
     calls: {
       'backups.inspect': async ({ path }, { signal }) => ({
         ...(await checkSnapshotFile(path, signal)),
+        backupOf: await backupOf(path),
         modifiedMs: Math.floor((await stat(path)).mtimeMs),
       }),
       'backups.run': async (input) => {

@@ -129,14 +129,19 @@ export class OpenedSnapshots {
     }
   }
 
+  /** Returns the storage id of the cluster whose backup record names the file. */
+  async backupOf(path: string): Promise<string | undefined> {
+    const { clusters, registry, storageIds } = this.#context;
+    for (const { id } of clusters.all()) {
+      if (await isBackupOf(registry.dataDir, id, path)) return storageIds.of(id) ?? id;
+    }
+    return undefined;
+  }
+
   /** Publishes what is known about the cluster that the file belongs to. A snapshot does not store that itself. */
   async #setOrigin({ info, cluster }: Opened, openedFrom: string | undefined): Promise<void> {
-    const { clusters, registry, storageIds } = this.#context;
-    let backupOf: string | undefined;
-    for (const { id } of clusters.all()) {
-      if (await isBackupOf(registry.dataDir, id, info.path)) backupOf = storageIds.of(id) ?? id;
-    }
-    Object.assign(info, { backupOf, openedFrom });
+    const { clusters } = this.#context;
+    Object.assign(info, { backupOf: await this.backupOf(info.path), openedFrom });
     if (clusters.find(cluster.id) === cluster) clusters.changed(cluster);
   }
 

@@ -40,6 +40,7 @@ interface Node {
 export class UsageTree implements VersionCollector {
   /** A dropped entry that appears again starts from zero, so it may lack this many bytes. */
   maxErrorBytes = 0;
+  maxKeyBytes = 0;
   readonly #root: Node;
   readonly #window: WriteWindow;
   readonly #budgetBytes: number;
@@ -56,6 +57,7 @@ export class UsageTree implements VersionCollector {
   }
 
   add(version: RetainedVersion): void {
+    if (version.isCurrent) this.maxKeyBytes = Math.max(this.maxKeyBytes, version.bytes);
     const key = version.key.toString('latin1');
     let node = this.#root;
     let start = node.name.length;

@@ -136,11 +136,11 @@ export class UsageInspector {
       partial?.follow(created);
       return created;
     });
-    const { totals, maxErrorBytes } = tree;
+    const { totals, maxErrorBytes, maxKeyBytes } = tree;
     const file =
       prefix.length === 0 ? await this.#measureFile(totals, bounds, startSize, signal) : null;
     signal.throwIfAborted();
-    const scan = { prefix, ...bounds, ...period, totals, file, maxErrorBytes };
+    const scan = { prefix, ...bounds, ...period, totals, file, maxErrorBytes, maxKeyBytes };
     this.#last = { tree, scan, user };
   }
 

@@ -1,12 +1,12 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { asSentence } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import Segments from '#components/controls/Segments.svelte';
 import TextArea from '#components/controls/TextArea.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { freeName, nameProblem } from '#lib/cluster-names.ts';
 import { inShell } from '#lib/code/command.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import { quorumOf } from '#lib/health.ts';
@@ -14,7 +14,7 @@ import type { AppState } from '../app-state.svelte.ts';
 import ConnectionsFile from '../connect/ConnectionsFile.svelte';
 import { connectMessages } from '../connect/messages.ts';
 import { openSnapshotMessages } from '../snapshots/messages.ts';
-import { freeName, LocalForm, nameProblem } from './add-cluster.svelte.ts';
+import { LocalForm } from './add-cluster.svelte.ts';
 import LocalOptionFields from './LocalOptionFields.svelte';
 import { localClusterMessages } from './local-messages.ts';
 

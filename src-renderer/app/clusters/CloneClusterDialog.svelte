@@ -4,9 +4,9 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { nameOfCopy, nameProblem } from '#lib/cluster-names.ts';
 import { useMessages, useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
-import { nameOfCopy, nameProblem } from './add-cluster.svelte.ts';
 import { clusterAppearanceMessages } from './appearance-messages.ts';
 import { shellFrame } from './shell-frame.ts';
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
+import { freeName, nameProblem } from '#lib/cluster-names.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
-import { freeName, LocalForm, nameProblem } from './add-cluster.svelte.ts';
+import { LocalForm } from './add-cluster.svelte.ts';
 
 const others = [summary({ name: 'dev' }), summary({ name: 'dev-2' })];
 

@@ -4,13 +4,8 @@ import { readAddress, readSocket } from '#contract/clusters/address.ts';
 import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
 import { readStoreAddress } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { freeName, type NameProblem, nameOfCopy, nameProblem } from '#lib/cluster-names.ts';
 import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
-import {
-  freeName,
-  type NameProblem,
-  nameOfCopy,
-  nameProblem,
-} from '../clusters/add-cluster.svelte.ts';
 import { isLoopback, splitAddresses } from './addresses.ts';
 import { applyPaste } from './apply-paste.ts';
 import { ConnectionFields } from './connection-fields.svelte.ts';

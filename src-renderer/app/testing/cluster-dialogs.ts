@@ -4,13 +4,14 @@ import type { MemberTable } from '#contract/members/members.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import type { UserTable } from '#contract/users/users.ts';
 import { utf8Encode } from '#lib/bytes.ts';
-import { renderInApp } from '#testing/app.ts';
+import { renderInApp, settled } from '#testing/app.ts';
 import { type FakeClient, node, overview } from '#testing/fake-client.ts';
 import GrantDialog from '#views/leases/GrantDialog.svelte';
 import RevokeDialog from '#views/leases/RevokeDialog.svelte';
 import { RevokePlan } from '#views/leases/revoke-plan.svelte.ts';
 import ForceNewClusterDialog from '#views/overview/ForceNewClusterDialog.svelte';
 import MemberDialog from '#views/overview/members/ChangeDialog.svelte';
+import RestoreLocalDialog from '#views/storage/backups/RestoreLocalDialog.svelte';
 import AutoCompactionDialog from '#views/storage/compaction/AutoCompactionDialog.svelte';
 import CompactDialog from '#views/storage/compaction/CompactDialog.svelte';
 import DefragDialog from '#views/storage/defrag/DefragDialog.svelte';
@@ -19,6 +20,7 @@ import QuotaDialog from '#views/storage/QuotaDialog.svelte';
 import RestoreSnapshotDialog from '#views/storage/RestoreDialog.svelte';
 import ReclaimDialog from '#views/storage/reclaim/ReclaimDialog.svelte';
 import { ReclaimRun } from '#views/storage/reclaim/reclaim-run.svelte.ts';
+import { BACKUP } from '#views/storage/testing/states.ts';
 import AuthToggleDialog from '#views/users/AuthToggleDialog.svelte';
 import RoleForm from '#views/users/RoleForm.svelte';
 import UserForm from '#views/users/UserForm.svelte';
@@ -176,6 +178,18 @@ export const CLUSTER_DIALOGS: readonly WriteDialogCase[] = [
       return submitted(renderInApp(RestoreSnapshotDialog, props), 'restore-submit', {
         'restore-file': '/backups/dev.db',
       });
+    },
+  },
+  {
+    file: 'views/storage/backups/RestoreLocalDialog.svelte',
+    request: 'clusters.reset',
+    report: 'Resetting the data in dev',
+    async submit(fake) {
+      fake.answer('backups.inspect', () => BACKUP);
+      const props = { ...common, client: fake.client, cluster, proposed: '/backups/dev.db' };
+      const dialog = renderInApp(RestoreLocalDialog, props);
+      await settled();
+      return submitted(dialog, 'restore-local-do');
     },
   },
   {

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { utf8Encode } from '#lib/bytes.ts';
 import { undoAction } from '#lib/undo-edit.ts';
-import { fakeApp, renderInApp } from '#testing/app.ts';
+import { clusterList, fakeApp, renderInApp } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
 import Skeleton from '../Skeleton.svelte';
 
@@ -57,7 +57,7 @@ test.each([
   (_, hasOtherKeys, conflicts, origin) => {
     const fake = new FakeClient();
     const staging = summary({ id: 'r-1', name: 'staging' });
-    const clusters = { byId: (id: string) => (id === staging.id ? staging : null) };
+    const clusters = clusterList([staging]);
     const { app } = renderInApp(Skeleton, {}, fakeApp({ clusters }));
     const edit = { key: utf8Encode('/config/a'), hasOtherKeys, undoId: 'e1' };
     undoAction(app, fake.client, staging, edit)?.run();

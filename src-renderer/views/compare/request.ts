@@ -2,8 +2,8 @@
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { COMPARE_KINDS, type CompareKind } from '#contract/compare/kinds.ts';
+import { ownerOf } from '#lib/snapshot-origin.ts';
 import type { ViewParams } from '#lib/view.ts';
-import { ownerOf } from './snapshot-origin.ts';
 
 /** A side as the user types it. An empty revision is the current one, and an empty cluster is still to be chosen. */
 export interface SideForm {

@@ -7,10 +7,10 @@ import type { SideName } from '#contract/compare/compare.ts';
 import type { CompareKind } from '#contract/compare/kinds.ts';
 import { displayBytes, displayText, typedBytes } from '#lib/bytes.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
+import { otherOrigin } from '#lib/snapshot-origin.ts';
 import type { compareMessages } from './messages.ts';
 import type { CompareRequest } from './request.ts';
 import { shortSideNames } from './side-names.ts';
-import { originsOf } from './snapshot-origin.ts';
 
 /** A side that differences can be applied to. */
 export interface Direction {
@@ -91,8 +91,6 @@ function otherOriginText(
   all: readonly ClusterSummary[],
 ): string | null {
   if (source?.snapshot === undefined || target === undefined || !can(target, 'write')) return null;
-  const origins = originsOf(source.snapshot, all);
-  if (origins.length === 0 || origins.includes(target)) return null;
-  const origin = origins.map(({ name }) => displayText(name)).join(' / ');
-  return w('otherOrigin', { origin, name: displayText(target.name) });
+  const origin = otherOrigin(source.snapshot, target, all);
+  return origin && w('otherOrigin', { origin, name: displayText(target.name) });
 }

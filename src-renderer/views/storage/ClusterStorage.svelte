@@ -277,6 +277,7 @@ function open(name: StorageDialog, keepRevisions?: string): void {
   if (name === 'reclaim') void reclaim.prepare(keepRevisions);
   if (name === 'reclaim' || name === 'compact') void model.readTimeline();
   if (name === 'defragment') void model.prepareDefrag().check.run();
+  if (name === 'hashes') hashes.result = null;
   dialog = name;
 }
 

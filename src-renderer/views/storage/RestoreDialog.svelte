@@ -12,7 +12,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayText } from '#lib/bytes.ts';
 import { inShell } from '#lib/code/command.ts';
 import { operands } from '#lib/code/etcdctl.ts';
-import { useMessages } from '#lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { whileMounted } from '#lib/while-mounted.ts';
 import { RestoreForm } from './restore-form.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
@@ -28,8 +28,10 @@ interface Props {
 }
 
 const { client, clusterName, proposed = '', ondone, onclose }: Props = $props();
+const app = useApp();
 const w = useMessages(storageToolMessages);
-const form = untrack(() => new RestoreForm(client, clusterName));
+const form = untrack(() => new RestoreForm(client, clusterName, () => app.clusters.list));
+const nameError = $derived(form.nameProblem && app.i18n.t(`add.${form.nameProblem}`));
 form.file = untrack(() => proposed);
 const close = whileMounted(() => onclose());
 const file = $derived(form.entry ?? (form.file.trim() || 'snapshot.db'));
@@ -56,7 +58,7 @@ async function submit(): Promise<void> {
   submitLabel={w('restoreDo', { n: Number(form.nodes) })}
   busyLabel={w('restoring')}
   submitTestid="restore-submit"
-  invalid={form.problem && w(form.problem)}
+  invalid={nameError ?? (form.problem && w(form.problem))}
   call={form.call}
   {submit}
   {onclose}
@@ -85,6 +87,7 @@ async function submit(): Promise<void> {
       ]}
     />
   </div>
+  {#if nameError !== null}<p class="sm t-danger" role="alert" data-testid="restore-name-problem">{nameError}</p>{/if}
   {#if form.call.error !== null && !form.needsConsent}
     <div class="problem" {@attach form.call.shown}>
       <SnapshotProblem error={form.call.error} text={form.call.errorText} testid="restore-error" onchoose={(entry) => form.choose(entry)} />

@@ -8,7 +8,7 @@ import { fakeApp, renderInApp, settled } from '#testing/app.ts';
 import { FakeClient, overview, summary } from '#testing/fake-client.ts';
 import { diagnosis, finding, planStep } from '#testing/findings.ts';
 import ClusterStorage from './ClusterStorage.svelte';
-import { member, NOSPACE, REPORT, view } from './testing/states.ts';
+import { member, NOSPACE, REPORT, scanOf, view } from './testing/states.ts';
 
 async function shown(
   state: Partial<StorageView>,
@@ -143,4 +143,27 @@ test('the dialogs that restore a backup propose the last one', async () => {
   await click('restore-open');
   await click('menu-restore-new');
   expect(await find('restore-file')).toHaveProperty('value', last.file);
+});
+
+test('withdraws "will not help" and the plan of a reclaim when their facts change', async () => {
+  const full = { alarms: [NOSPACE], keyCount: 1 };
+  const report = { ...REPORT, scan: scanOf(92, 8) };
+  const { fake, view: page, click } = await shown(full, 20_001, {}, report);
+  const push = (state: Partial<StorageView>) => {
+    fake.lastStream('storage.follow').push(view(state));
+    return settled();
+  };
+  await click('space-start');
+  fake.lastStream('storage.scanUsage').end(null);
+  await push({ ...full, revision: 51 });
+  expect(page.textContent).toContain('Reclaiming will not help');
+  await push({ ...full, revision: 52, keyCount: 0 });
+  expect(page.textContent).not.toContain('Reclaiming will not help');
+
+  const plans = () => fake.calls.filter(({ name }) => name === 'storage.reclaimPlan').length;
+  await click('storage-reclaim');
+  await push({ ...full, revision: 53 });
+  expect(plans()).toBe(1);
+  await push({ revision: 53 });
+  expect(plans()).toBe(2);
 });

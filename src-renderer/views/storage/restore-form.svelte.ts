@@ -1,10 +1,9 @@
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { MAX_CLUSTER_NAME_CHARS } from '#lib/limits.ts';
+import { nameOfCopy, nameProblem } from '#lib/cluster-names.ts';
 
-export type RestoreProblem =
-  'restoreNoName' | 'restoreNoFile' | 'restoreRelative' | 'restoreNoConsent';
+export type RestoreProblem = 'restoreNoFile' | 'restoreRelative' | 'restoreNoConsent';
 
 /** The form that restores a snapshot into a new local cluster. */
 export class RestoreForm {
@@ -19,11 +18,22 @@ export class RestoreForm {
   /** The database that the user chose from an archive with several. */
   #chosen = $state.raw<{ file: string; entry: string } | null>(null);
   readonly #client: Pick<ContractClient, 'call'>;
+  readonly #clusters: () => readonly ClusterSummary[];
 
-  constructor(client: Pick<ContractClient, 'call'>, clusterName: string) {
+  constructor(
+    client: Pick<ContractClient, 'call'>,
+    clusterName: string,
+    clusters: () => readonly ClusterSummary[],
+  ) {
     this.#client = client;
-    this.name = `${clusterName}-restored`.slice(0, MAX_CLUSTER_NAME_CHARS);
+    this.#clusters = clusters;
+    this.name = nameOfCopy(clusterName, clusters(), 'restored');
   }
+
+  /** The new cluster is listed before the restore has ended. */
+  readonly nameProblem = $derived.by(() =>
+    this.call.isRunning ? null : nameProblem(this.name, this.#clusters()),
+  );
 
   readonly entry: string | null = $derived.by(() =>
     this.#chosen?.file === this.file.trim() ? this.#chosen.entry : null,
@@ -32,8 +42,6 @@ export class RestoreForm {
   readonly isUnchecked = $derived(this.#unchecked === this.file.trim());
 
   readonly problem: RestoreProblem | null = $derived.by(() => {
-    const name = this.name.trim();
-    if (name === '' || name.length > MAX_CLUSTER_NAME_CHARS) return 'restoreNoName';
     const file = this.file.trim();
     if (file === '') return 'restoreNoFile';
     if (!/^(\/|[A-Za-z]:[\\/]|\\\\)/.test(file)) return 'restoreRelative';
@@ -52,7 +60,7 @@ export class RestoreForm {
 
   /** Returns the new cluster, or null if the restore failed (see `call`) or needs the user's consent. */
   async submit(): Promise<ClusterSummary | null> {
-    if (this.problem !== null) return null;
+    if (this.problem !== null || this.nameProblem !== null) return null;
     const file = this.file.trim();
     const input = {
       name: this.name.trim(),

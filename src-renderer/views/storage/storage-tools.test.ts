@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { ContractCallError } from '#api/client.ts';
 import { SnapshotRun } from '#components/snapshots/snapshot-run.svelte.ts';
-import { FakeClient } from '#testing/fake-client.ts';
+import { FakeClient, summary } from '#testing/fake-client.ts';
 import { CompactForm } from './compaction/compact-form.svelte.ts';
 import { parseTime, revisionAt } from './compaction/compact-time.ts';
 import { RestoreForm } from './restore-form.svelte.ts';
@@ -98,7 +98,7 @@ describe('a snapshot', () => {
 describe('restoring', () => {
   test('requires a name and an absolute path, and reports why a file was rejected', async () => {
     const fake = new FakeClient();
-    const form = new RestoreForm(fake.client, 'dev');
+    const form = new RestoreForm(fake.client, 'dev', () => []);
     expect(form).toMatchObject({ name: 'dev-restored', problem: 'restoreNoFile' });
     form.file = 'saved.db';
     expect(form.problem).toBe('restoreRelative');
@@ -116,12 +116,21 @@ describe('restoring', () => {
     expect(await first).toBeNull();
     expect([form.call.isRunning, form.call.error]).toEqual([false, error]);
     form.name = ' ';
-    expect(form.problem).toBe('restoreNoName');
+    expect(form.nameProblem).toBe('errName');
+  });
+
+  test('proposes an unused name, and refuses one that is in use', async () => {
+    const fake = new FakeClient();
+    const listed = ['dev', 'dev-restored'].map((name) => summary({ id: name, name }));
+    const form = new RestoreForm(fake.client, 'dev', () => listed);
+    expect(form).toMatchObject({ name: 'dev-restored-2', nameProblem: null });
+    Object.assign(form, { name: 'dev', file: '/tmp/db' });
+    expect([await form.submit(), form.nameProblem, fake.calls]).toEqual([null, 'errNameTaken', []]);
   });
 
   test('requires consent for a file without a checksum, separately for each file', async () => {
     const fake = new FakeClient();
-    const form = new RestoreForm(fake.client, 'dev');
+    const form = new RestoreForm(fake.client, 'dev', () => []);
     form.file = '/tmp/db';
     const first = form.submit();
     fake.lastCall('clusters.createLocal').reject(new ContractCallError('Conflict', 'no checksum'));

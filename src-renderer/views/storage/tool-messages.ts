@@ -68,7 +68,6 @@ const en = {
   restoreStaysText: 'members, alarms',
   restoreEtcd: 'With etcdutl (etcdctl in 3.4)',
   restoreNode: 'With a Raftdeck node',
-  restoreNoName: 'Enter a name for the new cluster.',
   restoreNoFile: 'Enter the path of the snapshot.',
   restoreRelative: 'Enter an absolute path.',
   restoreUnchecked:
@@ -170,7 +169,6 @@ const zh: Translation<typeof en> = {
   restoreStaysText: '成员、告警',
   restoreEtcd: '使用 etcdutl（3.4 中为 etcdctl）',
   restoreNode: '使用 Raftdeck 节点',
-  restoreNoName: '请为新集群命名。',
   restoreNoFile: '请输入快照的路径。',
   restoreRelative: '请输入绝对路径。',
   restoreUnchecked:

@@ -5,7 +5,16 @@ import { hasEtcd } from '#remote/testing/etcd.ts';
 import { removeDir, TestCluster, tempDir } from '../../support/cluster.ts';
 import { inFull } from '../../support/full.ts';
 import { expectAccessible, stumbles } from '../a11y.ts';
-import { addRemote, expect, goTo, inShell, runCode, screenshots, test } from '../fixtures.ts';
+import {
+  addRemote,
+  expect,
+  goTo,
+  inShell,
+  ownApp,
+  runCode,
+  screenshots,
+  test,
+} from '../fixtures.ts';
 
 test(
   'the cron line creates a backup, and the restore commands restore it',
@@ -98,5 +107,29 @@ test(
     await page.getByTestId('backup-now').click();
     await expect(state).not.toContainText(first);
     expect(readdirSync(folder).filter((name) => name.endsWith('.db'))).toHaveLength(2);
+  },
+);
+
+test(
+  'a local cluster is restored in place by the app',
+  { tag: [inFull.tag, ownApp.tag] },
+  async ({ page, target }, info) => {
+    await target.client.put('/kept', 'yes');
+    await goTo(page, 'storage');
+    await page.getByTestId('backup-open-schedule').click();
+    await page.getByTestId('backup-folder').fill(info.outputPath('backups'));
+    await page.getByTestId('backup-dialog-now').click();
+    await expect(page.getByTestId('backup-state')).toContainText('The last good backup is');
+    await target.client.put('/kept', 'changed after the backup');
+    await page.getByTestId('restore-open').click();
+    await page.getByTestId('menu-restore-in-place').click();
+    await expect(page.getByTestId('backup-verdict')).toContainText('Every page is readable');
+    await expect(page.getByTestId('backup-origin')).toBeHidden();
+    await expectAccessible(page, 'restore-local-dialog');
+    await page.getByTestId('restore-local-do').click();
+    await expect(page.getByTestId('restore-local-dialog')).toBeHidden({ timeout: 60_000 });
+    await expect(async () => {
+      expect(`${(await target.client.get('/kept')).kvs[0]?.value}`).toBe('yes');
+    }).toPass();
   },
 );

@@ -56,6 +56,7 @@ function databaseAt(appliedIndex: number, etcdVersion = '3.7'): CheckedDatabase 
       etcdVersion,
       members: [],
       alarms: [],
+      likelyClusterId: '1',
     },
     appliedIndex,
     memberNames: { 1: 'a', 2: 'b', 3: 'c' },

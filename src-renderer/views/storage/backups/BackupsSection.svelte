@@ -10,6 +10,7 @@ import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import SnapshotStatus from '#components/snapshots/SnapshotStatus.svelte';
 import type { SnapshotRun } from '#components/snapshots/snapshot-run.svelte.ts';
 import type { BackupStatus } from '#contract/backups/backups.ts';
+import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ShellText } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -19,6 +20,7 @@ import { useKept, useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { isAbsoluteOn } from './commands.ts';
 import { backupMessages } from './messages.ts';
 import RestoreInPlaceDialog from './RestoreInPlaceDialog.svelte';
+import RestoreLocalDialog from './RestoreLocalDialog.svelte';
 import ScheduleDialog from './ScheduleDialog.svelte';
 
 /** Another process makes the backups, so their state is polled. */
@@ -67,11 +69,13 @@ const typed = useKeptState('schedule', {
 });
 const folder = $derived(typed.folder ?? status?.folder ?? '');
 const keep = $derived(typed.keep ?? `${status?.last?.keep ?? DEFAULT_KEEP}`);
+/** The app itself can replace the data of a local cluster. */
+const isRestorable = $derived(can(cluster, 'processes') && can(cluster, 'raft'));
 const restores: MenuItem[] = $derived([
   { id: 'restore-new', label: w('restoreNew'), icon: 'plus', run: onrestore },
   {
     id: 'restore-in-place',
-    label: w('restoreInPlace'),
+    label: w(isRestorable ? 'restoreHere' : 'restoreInPlace'),
     icon: 'server',
     run: () => (opened = 'inPlace'),
   },
@@ -182,7 +186,8 @@ $effect(() =>
     onclose={() => (opened = null)}
   />
 {:else if opened === 'inPlace'}
-  <RestoreInPlaceDialog {client} proposed={lastFile} onclose={() => (opened = null)} />
+  {@const InPlaceDialog = isRestorable ? RestoreLocalDialog : RestoreInPlaceDialog}
+  <InPlaceDialog {client} {cluster} proposed={lastFile} onclose={() => (opened = null)} />
 {/if}
 
 <style>

@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
 import { SnapshotRun } from '#components/snapshots/snapshot-run.svelte.ts';
 import type { AppInfo } from '#contract/app/app.ts';
-import { fakeApp, renderInApp, settled } from '#testing/app.ts';
+import { clusterList, fakeApp, renderInApp, settled } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
+import { BACKUP } from '../testing/states.ts';
 import BackupsSection from './BackupsSection.svelte';
+import RestoreInPlaceDialog from './RestoreInPlaceDialog.svelte';
 
 function show(isProgramStable: boolean, refusal = '') {
   const fake = new FakeClient();
@@ -66,4 +68,20 @@ it('backs up from the dialog, which then closes', async () => {
   await click('backup-dialog-now');
   expect(fake.lastCall('backups.run').input).toMatchObject({ folder: '/backups' });
   expect(view.querySelector('[data-testid=schedule-dialog]')).toBeNull();
+});
+
+it('withdraws the commands of the previous file, and names the cluster of another one', async () => {
+  const fake = new FakeClient();
+  fake.answer('backups.inspect', ({ path }) => ({ ...BACKUP, backupOf: path.slice(1, -3) }));
+  const [cluster, shop] = [summary({ id: 'dev' }), summary({ id: 'shop', name: 'shop' })];
+  const props = { client: fake.client, cluster, proposed: '/dev.db', onclose: () => {} };
+  const app = fakeApp({ clusters: clusterList([cluster, shop]) });
+  const { view, find, type, click } = renderInApp(RestoreInPlaceDialog, props, app);
+  expect((await find('backup-restore')).textContent).toContain('/dev.db');
+  expect(view.querySelector('[data-testid=backup-origin]')).toBeNull();
+  await type('backup-file', '/shop.db');
+  expect(view.textContent).not.toMatch(/dev\.db|Every page/);
+  await click('backup-read');
+  expect((await find('backup-origin')).textContent).toContain('a backup of shop, not of dev');
+  expect((await find('backup-restore')).textContent).toContain('/shop.db');
 });

@@ -1,4 +1,5 @@
 <script lang="ts">
+import { untrack } from 'svelte';
 import { ContractCallError, errorText, localize } from '#api/client.ts';
 import { needsOnlyDefragmentation } from '#common/storage/reclaim.ts';
 import CallError from '#components/CallError.svelte';
@@ -57,6 +58,20 @@ const common = useMessages(storageMessages);
 const { plan, task, compactTo, problem } = $derived(run);
 const isIdle = $derived(task.state === 'idle');
 const canRetry = $derived(task.state === 'failed' || run.planning.error !== null);
+
+// The plan's steps and refusals depend on the alarms.
+const alarms = $derived(
+  view.alarms
+    .map(({ type, memberId }) => type + memberId)
+    .toSorted()
+    .join(),
+);
+let plannedAlarms = untrack(() => alarms);
+$effect(() => {
+  if (alarms !== plannedAlarms && isIdle)
+    untrack(() => void run.replan(plan !== null && run.compacts));
+  plannedAlarms = alarms;
+});
 
 /** Repeats the consequences. */
 const submitLabel = $derived.by(() => {

@@ -1,4 +1,5 @@
 /** Storage states for tests. */
+import type { BackupContents } from '#contract/backups/backups.ts';
 import type { NodeRole } from '#contract/overview/overview.ts';
 import type { UsageEntry, UsageReport, UsageScan } from '#contract/storage/usage.ts';
 import type { StorageMember, StorageView } from '#contract/storage/view.ts';
@@ -55,6 +56,7 @@ export function scanOf(currentBytes: number, historyBytes: number, freeBytes = 0
     totals: entry('', currentBytes, historyBytes),
     file: { ...sizes, member: 'a', totalBytes, isStale: false },
     maxErrorBytes: 0,
+    maxKeyBytes: currentBytes,
   };
 }
 
@@ -69,4 +71,15 @@ export const REPORT: UsageReport = {
   ],
   others: entry('', 0),
   topKeys: [entry('/r/a/x/hot', 10, 590), entry('/r/b/1', 100)],
+};
+
+export const BACKUP: BackupContents = {
+  revision: 2,
+  keys: 1,
+  etcdVersion: '3.7',
+  members: [{ name: 'm0', peerUrls: ['http://127.0.0.1:2380'], isLearner: false }],
+  alarms: [],
+  hasChecksum: true,
+  modifiedMs: 0,
+  likelyClusterId: 'ff',
 };

@@ -1,5 +1,5 @@
 /** Decides when the view scans without a click. */
-import { isCurrent } from '#common/storage/futile-reclaim.ts';
+import { futileBytes, isCurrent } from '#common/storage/futile-reclaim.ts';
 import type { UsagePlan, UsageScan } from '#contract/storage/usage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { formatBytes } from '#lib/format.ts';
@@ -40,7 +40,9 @@ export function isScanDue(plan: UsagePlan, view: StorageView, last: LastScan): b
   const { scan, isOwnScan, isInvalidated } = last;
   if (!isCheap(plan, view)) return false;
   if (scan === null || isInvalidated) return true;
-  if (isCurrent(scan, view, isOwnScan)) return false;
+  // Any write may refute "will not help", because a smaller value changes neither the file nor the number of keys.
+  const mayLag = isOwnScan && futileBytes(view, scan, isOwnScan) === null;
+  if (isCurrent(scan, view, mayLag)) return false;
   // The pause pays for the last scan, so a database that has grown since does not wait longer.
   const bytes = Math.min(
     scannedBytes(plan, view),

@@ -43,6 +43,18 @@ describe('a reclaim', () => {
     expect(futileBytes(view({ revision: 51 }), scan, true)).toBe(92);
   });
 
+  test('is not called futile once the deleted keys may have been a relevant part', () => {
+    const scan = scanOf(92, 8);
+    scan.totals.keys = 1_000;
+    const afterDeleting = (keys: number, maxKeyBytes: number) =>
+      futileBytes(view({ revision: 51, keyCount: 1_000 - keys }), { ...scan, maxKeyBytes }, true);
+    expect([afterDeleting(1_000, 1), afterDeleting(1, 50), afterDeleting(2, 1)]).toEqual([
+      null,
+      null,
+      92,
+    ]);
+  });
+
   test('is known to be futile without a scan if no history is left', () => {
     expect(futileBytes(view({ compactRevision: 50 }), null, false)).toBe(100);
     expect(futileBytes(view({ compactRevision: 50, isInUseStale: true }), null, false)).toBeNull();
@@ -84,7 +96,10 @@ describe('an automatic scan', () => {
     expect(isDue({}, later, { scan })).toBe(false);
     expect(isDue({}, { ...later, atMs: 320_000 }, { scan })).toBe(true);
     expect(isDue({ maxBytes: MIB }, later, { scan })).toBe(true);
-    expect(isDue({ maxBytes: MIB }, later, { scan, isOwnScan: true })).toBe(false);
+    const own = { scan, isOwnScan: true };
+    expect(isDue({ maxBytes: MIB }, { ...later, quotaBytes: 64 * MIB }, own)).toBe(false);
+    // A write may have refuted the verdict that reclaiming will not help.
+    expect(isDue({ maxBytes: MIB }, { ...later, quotaBytes: 16 * MIB }, own)).toBe(true);
     expect(isDue({}, { ...later, alarms: [NOSPACE] }, { scan })).toBe(true);
     expect(isDue({}, {}, { scan, isInvalidated: true })).toBe(true);
   });

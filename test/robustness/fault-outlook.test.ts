@@ -1,12 +1,14 @@
-/** Compares the fault lab's “What to expect” with what happens to a write, for pairs of faults on three nodes. */
+/** Compares the fault lab's “What to expect” with what happens to a write, for each fault and for pairs of them, on three nodes. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { freeBasePort } from '#base/testing/free-ports.ts';
 import { until } from '#base/testing/wait.ts';
 import type { RaftView } from '#contract/raft/raft.ts';
+import { fill } from '#lib/i18n/catalogue.ts';
 import type { App } from '#services/app/app.ts';
 import { caughtUp } from '#services/raft/scenarios/conditions.ts';
 import { openAppOn, TestClient } from '#services/testing/client.ts';
+import { consequences } from '#views/raft/consequences.ts';
 import { outlookOf } from '#views/raft/fault-outlook.ts';
 import {
   activeFaults,
@@ -17,6 +19,7 @@ import {
   isProcessKind,
   planOf,
 } from '#views/raft/fault-plan.ts';
+import { type RaftTranslate, raftMessages } from '#views/raft/messages.ts';
 import { removeDir, tempDir } from '../support/cluster.ts';
 import { inFull } from '../support/full.ts';
 
@@ -28,6 +31,9 @@ const SEED = Number(process.env.SEED ?? 1);
 const FAILS_FOR_MS = 2_500;
 const SUCCEEDS_WITHIN_MS = 30_000;
 
+const w = ((key: keyof typeof raftMessages.en, params?: Record<string, string | number>) =>
+  fill(raftMessages.en[key], params)) as RaftTranslate;
+
 /** The nodes are numbered by role, with the leader first. */
 type Fault = { kind: FaultRequest['kind']; node: number; peer: number };
 
@@ -38,13 +44,15 @@ const FAULTS = FAULT_KINDS.flatMap((kind) =>
   }),
 );
 
-/** The followers are interchangeable, and a node that is down takes no further link or disk fault. */
-const PAIRS = FAULTS.filter(({ node, peer }) => node === 1 || (node === 0 && peer !== 2)).flatMap(
-  (first) =>
-    FAULTS.filter(({ kind, node }) => {
-      const isDown = node === first.node && (first.kind === 'kill' || first.kind === 'pause');
-      return !isDown || kind === 'restart';
-    }).map((second) => [first, second] as const),
+/** The followers are interchangeable. */
+const SINGLES = FAULTS.filter(({ node, peer }) => node === 1 || (node === 0 && peer !== 2));
+
+/** A node that is down takes no further link or disk fault. */
+const PAIRS = SINGLES.flatMap((first) =>
+  FAULTS.filter(({ kind, node }) => {
+    const isDown = node === first.node && (first.kind === 'kill' || first.kind === 'pause');
+    return !isDown || kind === 'restart';
+  }).map((second) => [first, second] as const),
 );
 
 function chosenPairs() {
@@ -86,24 +94,26 @@ describe('what to expect', inFull, () => {
   async function inject(view: RaftView, request: FaultRequest): Promise<void> {
     const { kind, node } = request;
     if (isProcessKind(kind)) await client.call(`nodes.${kind}`, { clusterId, node });
-    else await client.call('faults.set', { clusterId, nodes: planOf(view.members, request) });
+    else
+      await client.call('faults.set', {
+        clusterId,
+        nodes: planOf(view.members, request),
+        mode: 'add',
+      });
   }
 
   /** Writes through every node, as a client that knows all endpoints would. */
   async function isWritten(names: string[], withinMs: number): Promise<boolean> {
-    const { etcd, monitor } = app.clusters.get(clusterId);
-    const put = { key: Buffer.from('probe'), value: Buffer.from('1') };
-    const attempt = () =>
-      Promise.any(
-        names.map((name) => etcd.putAt(monitor.urlOf(name) ?? '', put, { timeoutMs: 1_200 })),
-      ).catch(() => undefined);
+    const attempt = async () =>
+      (await Promise.all(names.map((name) => timePut(name, 1_200)))).find(Boolean);
     return until('a write succeeds', attempt, withinMs).then(
       () => true,
       () => false,
     );
   }
 
-  test.each(chosenPairs())('agrees with a write after %j and %j', async (first, second) => {
+  /** Heals the cluster, and returns its nodes with the leader first. */
+  async function healed() {
     // A node whose disk failed in the previous trial may still be starting.
     await until('the faults are healed', () =>
       client.call('faults.heal', { clusterId }).catch(() => undefined),
@@ -123,6 +133,66 @@ describe('what to expect', inFull, () => {
       amount: amountOf(kind)?.start ?? 0,
       durationMs: null,
     });
+    return { healthy, names, requestOf };
+  }
+
+  /** Returns how long a put through one node takes, or undefined if it fails. */
+  function timePut(name: string, timeoutMs: number): Promise<number | undefined> {
+    const { etcd, monitor } = app.clusters.get(clusterId);
+    const put = { key: Buffer.from('probe'), value: Buffer.from('1') };
+    const startedMs = performance.now();
+    return etcd.putAt(monitor.urlOf(name) ?? '', put, { timeoutMs }).then(
+      () => performance.now() - startedMs,
+      () => undefined,
+    );
+  }
+
+  /** Checks what the texts say about each node. A node that they do not name must serve writes at full speed. */
+  async function expectPuts(texts: string[], names: string[], delayMs: number): Promise<void> {
+    const sentenceOf = (name: string) =>
+      texts.find((text) => /rites through/.test(text) && text.includes(name)) ?? '';
+    const failing = names.filter((name) => sentenceOf(name).includes('fail or time out'));
+    for (const name of names.filter((one) => !failing.includes(one))) {
+      const sentence = sentenceOf(name);
+      const limitMs = sentence === '' ? 0.9 * delayMs : Number.POSITIVE_INFINITY;
+      const put = async () => {
+        const tookMs = await timePut(name, FAILS_FOR_MS);
+        return tookMs !== undefined && tookMs < limitMs ? tookMs : undefined;
+      };
+      const tookMs = await until(`a put through ${name} succeeds`, put, SUCCEEDS_WITHIN_MS);
+      if (sentence.includes('take longer')) expect(tookMs, sentence).toBeGreaterThan(0.9 * delayMs);
+    }
+    const times = await Promise.all(failing.map((name) => timePut(name, FAILS_FOR_MS)));
+    expect(times).toEqual(failing.map(() => undefined));
+  }
+
+  test.each(SINGLES)('agrees with a put through each node after %j', async (fault) => {
+    const { healthy, names, requestOf } = await healed();
+    const request = requestOf(fault);
+    await inject(healthy, request);
+    await expectPuts(consequences(healthy, request, w), names, request.amount || 200);
+  });
+
+  test('counts a response delay, which outlasts a later fault and leaves the quorum proven', async () => {
+    const { names, requestOf } = await healed();
+    await client.call('faults.trigger', { clusterId, failure: 'slow', delayMs: 300 });
+    const isSlow = ({ members }: RaftView) =>
+      members.every(({ faults }) => faults?.responseDelayMs);
+    const view = await nextView('the delay shows', isSlow);
+    const request = requestOf({ kind: 'cutBoth', node: 1, peer: 2 });
+    const nodes = planOf(view.members, request);
+    await client.call('faults.set', { clusterId, nodes, mode: 'add', durationMs: 100 });
+    await nextView(
+      'only the cut has ended',
+      (next) => isSlow(next) && activeFaults(next).length === 3,
+    );
+    await expectPuts(consequences(view, request, w), names, 300);
+    await client.call('faults.trigger', { clusterId, failure: 'slow', delayMs: 60_000 });
+    await app.clusters.get(clusterId).etcd.confirmQuorum({ timeoutMs: 10_000 });
+  });
+
+  test.each(chosenPairs())('agrees with a write after %j and %j', async (first, second) => {
+    const { healthy, names, requestOf } = await healed();
     await inject(healthy, requestOf(first));
     const isRunning = first.kind !== 'kill' && first.kind !== 'pause';
     const view = await nextView(

@@ -28,7 +28,7 @@ const diskFault = z
   .default({ syncDelayMs: 0, error: 'none' });
 
 export const FAULT_CALLS = {
-  /** Replaces the injected faults of these members. Other members keep theirs. */
+  /** Changes the injected faults of these members. Other members keep theirs. */
   'faults.set': {
     input: inCluster({
       nodes: z
@@ -44,6 +44,8 @@ export const FAULT_CALLS = {
         )
         .min(1)
         .max(64),
+      /** By default, these faults replace the active ones. With `add` and `remove`, the others keep their own ends. */
+      mode: z.enum(['add', 'remove']).optional(),
       /** The faults are cleared automatically after this time. If absent, they stay until healed. */
       durationMs: z.number().int().min(1).max(3_600_000).optional(),
     }),

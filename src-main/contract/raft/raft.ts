@@ -32,8 +32,10 @@ export interface FaultsView {
   disk: { syncDelayMs: number; error: 'none' | 'full' | 'broken' };
   /** How long the responses to clients are held back. Absent if they are not. */
   responseDelayMs?: number | undefined;
-  /** When the faults are cleared automatically; null if they are not. */
+  /** When the last fault is cleared automatically; null if one is not. */
   endsAtMs: number | null;
+  /** The end of each fault that has one, by the name of its field. `peer` is empty unless it is a link's. */
+  ends?: { peer: string; field: string; atMs: number }[];
 }
 
 export interface NodeFaults {

@@ -11,7 +11,13 @@ import {
   type TxnRequest,
   type TxnResponse,
 } from '#proto/etcd/rpc.ts';
-import { FailureStep, type StepRequest, type StepResponse } from '#proto/raftdeck/inspect.ts';
+import {
+  FailureStep,
+  FaultMode,
+  FaultSet,
+  type StepRequest,
+  type StepResponse,
+} from '#proto/raftdeck/inspect.ts';
 import type { Principal } from '#proto/raftdeck/internal.ts';
 import { type LostWrite, lostWrites } from '../apply/findings.ts';
 import type { BatchingStateMachine } from '../apply/state-machine.ts';
@@ -160,7 +166,7 @@ export class ClientFailures {
   #delayResponses(responseDelayMs: number): number {
     const { faults } = this.#member;
     if (faults === undefined) return 0;
-    const wanted = { ...faults.get(), responseDelayMs, durationMs: 0 };
+    const wanted = FaultSet.fromPartial({ mode: FaultMode.ADD, responseDelayMs });
     const refusal = refusalOfFaults(wanted);
     if (refusal !== undefined) {
       throw new RpcError(RpcStatus.INVALID_ARGUMENT, `raftdeck: faults: ${refusal}`);

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { seededRandom } from '#base/prng.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
-import { DiskError, FaultSet, LinkFault } from '#proto/raftdeck/inspect.ts';
+import { DiskError, FaultMode, FaultSet, LinkFault } from '#proto/raftdeck/inspect.ts';
 import { Message, MessageType, type PeerCall, type PeerReply } from '#proto/raftdeck/raft.ts';
 import type { PeerHandler, PeerNetwork } from '../peer/types.ts';
 import { systemFiles, type WalFile } from '../wal/files.ts';
@@ -234,6 +234,31 @@ describe('a set of faults', () => {
     faults.set(set(link({ cutIncoming: true })));
     clock.advance(200);
     expect(faults.link(PEER)?.cutIncoming).toBe(true);
+  });
+
+  test('keeps the end of each fault when others are added or removed', () => {
+    const clock = new FakeClock();
+    const faults = new Faults(clock);
+    const add = (wanted: Parameters<typeof set>[0]) =>
+      faults.set(set({ ...wanted, mode: FaultMode.ADD }));
+    add(link({ cutOutgoing: true, delayMs: 5 }));
+    add({ ...link({ cutOutgoing: true, cutIncoming: true, delayMs: 50 }), durationMs: 100 });
+    add({ disk: { syncDelayMs: 9 }, durationMs: 300 });
+    add({ responseDelayMs: 7 });
+    expect(
+      faults
+        .get()
+        .ends.map(({ field, remainingMs }) => `${field} ${remainingMs}`)
+        .sort(),
+    ).toEqual(['cutIncoming 100', 'delayMs 100', 'syncDelayMs 300']);
+    clock.advance(100);
+    expect(faults.link(PEER)).toMatchObject({ cutOutgoing: true, cutIncoming: false, delayMs: 5 });
+    faults.set(set({ ...link({ delayMs: 5 }), mode: FaultMode.REMOVE }));
+    expect(faults.disk.syncDelayMs).toBe(9);
+    clock.advance(200);
+    expect(faults.get()).toEqual(
+      set({ ...link({ cutOutgoing: true }), disk: {}, responseDelayMs: 7 }),
+    );
   });
 
   test('is rejected with a reason if it is invalid', () => {

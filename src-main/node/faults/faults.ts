@@ -3,8 +3,9 @@ import {
   DiskError,
   type DiskFault,
   FaultChange,
+  FaultMode,
   FaultSet,
-  type LinkFault,
+  LinkFault,
 } from '#proto/raftdeck/inspect.ts';
 
 /** Larger values are rejected as mistakes, because they would make the member unreachable. */
@@ -13,6 +14,16 @@ export const MAX_DURATION_MS = 3_600_000;
 export const MAX_LINKS = 64;
 
 const NO_DISK_FAULT: DiskFault = { syncDelayMs: 0, error: DiskError.NONE };
+
+/** One field of a `FaultSet` that is not zero. */
+interface Fault {
+  /** 0 for a fault of the disk or the responses. */
+  peer: bigint;
+  field: string;
+  value: number | boolean;
+  /** Infinite if the fault has no time limit. */
+  endsAtMs: number;
+}
 
 /**
  * The active faults on one member's links, disk and responses. They are injected through io.ts and around the gRPC
@@ -23,10 +34,11 @@ export class Faults {
   readonly #listeners = new Set<(change: FaultChange) => void>();
   /** The functions that release the held responses. */
   readonly #held = new Set<() => void>();
+  /** Oldest first. Of two faults in one field, the later applies, and ends first. */
+  #faults: readonly Fault[] = [];
   #links = new Map<bigint, LinkFault>();
   #disk = NO_DISK_FAULT;
   #responseDelayMs = 0;
-  #endsAtMs: number | undefined;
   #cancelEnd: () => void = () => {};
 
   constructor(clock: Clock) {
@@ -60,35 +72,33 @@ export class Faults {
     });
   }
 
-  /** Returns the active faults and their remaining duration. */
+  /** Returns the active faults and their remaining durations. */
   get(): FaultSet {
-    const left = this.#endsAtMs === undefined ? 0 : this.#endsAtMs - this.#clock.nowMs();
-    return {
+    // At least 1, because 0 means no time limit.
+    const left = (endsAtMs: number) => Math.max(1, Math.round(endsAtMs - this.#clock.nowMs()));
+    const lastEnd = Math.max(...this.#faults.map(({ endsAtMs }) => endsAtMs));
+    return FaultSet.fromPartial({
       links: [...this.#links.values()],
       disk: this.#disk,
       responseDelayMs: this.#responseDelayMs,
-      // At least 1, because 0 means no time limit.
-      durationMs: this.#endsAtMs === undefined ? 0 : Math.max(1, Math.round(left)),
-    };
+      durationMs: Number.isFinite(lastEnd) ? left(lastEnd) : 0,
+      ends: applied(this.#faults)
+        .filter(({ endsAtMs }) => Number.isFinite(endsAtMs))
+        .map(({ peer, field, endsAtMs }) => ({ peer, field, remainingMs: left(endsAtMs) })),
+    });
   }
 
-  /** Replaces all active faults. */
-  set({ links, disk, responseDelayMs, durationMs }: FaultSet): void {
-    const before = this.#describe();
-    this.#cancelEnd();
-    this.#cancelEnd = () => {};
-    this.#endsAtMs = undefined;
-    this.#links = new Map(links.map((link) => [link.peer, link]));
-    this.#disk = disk ?? NO_DISK_FAULT;
-    this.#responseDelayMs = responseDelayMs;
-    if (responseDelayMs === 0) for (const release of this.#held) release();
-    if (durationMs > 0) {
-      this.#endsAtMs = this.#clock.nowMs() + durationMs;
-      this.#cancelEnd = this.#clock.setTimer(durationMs, () => this.heal());
-    }
-    const after = this.#describe();
-    if (before.length + after.length === 0) return;
-    for (const listener of this.#listeners) listener(changeOf(before, after));
+  set(wanted: FaultSet): void {
+    const endsAtMs = this.#clock.nowMs() + (wanted.durationMs || Number.POSITIVE_INFINITY);
+    const named = faultsIn(wanted, endsAtMs);
+    const isNamed = (fault: Fault) => named.some((other) => placeOf(other) === placeOf(fault));
+    if (wanted.mode === FaultMode.REMOVE) {
+      this.#apply(this.#faults.filter((fault) => !isNamed(fault)));
+    } else if (wanted.mode === FaultMode.ADD) {
+      const kept = this.#faults.filter((fault) => !isNamed(fault) || fault.endsAtMs > endsAtMs);
+      const isNew = (fault: Fault) => !applied(kept).map(describe).includes(describe(fault));
+      this.#apply([...kept, ...named.filter(isNew)]);
+    } else this.#apply(named);
   }
 
   heal(): void {
@@ -101,15 +111,51 @@ export class Faults {
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Returns one string for each active fault, for comparison. */
-  #describe(): string[] {
-    const own = { peer: 'own', ...this.#disk, responseDelayMs: this.#responseDelayMs };
-    return [...this.#links.values(), own].flatMap(({ peer, ...settings }) =>
-      Object.entries(settings).flatMap(([name, value]) =>
-        value ? `${peer} ${name} ${value}` : [],
-      ),
+  #apply(faults: readonly Fault[]): void {
+    const [before, after] = [applied(this.#faults).map(describe), applied(faults).map(describe)];
+    this.#faults = faults;
+    const byPeer = Map.groupBy(faults, ({ peer }) => peer);
+    const fieldsOf = (peer: bigint): Partial<LinkFault & DiskFault & FaultSet> =>
+      Object.fromEntries(byPeer.get(peer)?.map(({ field, value }) => [field, value]) ?? []);
+    const peers = [...byPeer.keys()].filter((peer) => peer !== 0n);
+    this.#links = new Map(
+      peers.map((peer) => [peer, LinkFault.fromPartial({ ...fieldsOf(peer), peer })]),
     );
+    const { responseDelayMs = 0, ...disk } = fieldsOf(0n);
+    this.#disk = { ...NO_DISK_FAULT, ...disk };
+    this.#responseDelayMs = responseDelayMs;
+    if (responseDelayMs === 0) for (const release of this.#held) release();
+    this.#cancelEnd();
+    const nextEnd = Math.min(...faults.map(({ endsAtMs }) => endsAtMs));
+    if (Number.isFinite(nextEnd)) {
+      this.#cancelEnd = this.#clock.setTimer(Math.max(0, nextEnd - this.#clock.nowMs()), () =>
+        this.#apply(faults.filter(({ endsAtMs }) => endsAtMs > nextEnd)),
+      );
+    }
+    if (before.length + after.length === 0) return;
+    for (const listener of this.#listeners) listener(changeOf(before, after));
   }
+}
+
+function faultsIn({ links, disk, responseDelayMs }: FaultSet, endsAtMs: number): Fault[] {
+  return [...links, { peer: 0n, ...disk, responseDelayMs }].flatMap(({ peer, ...fields }) =>
+    Object.entries(fields).flatMap(([field, value]) =>
+      value ? { peer, field, value, endsAtMs } : [],
+    ),
+  );
+}
+
+/** Returns the last fault in each field. */
+function applied(faults: readonly Fault[]): Fault[] {
+  return [...new Map(faults.map((fault) => [placeOf(fault), fault])).values()];
+}
+
+function placeOf({ peer, field }: Fault): string {
+  return `${peer} ${field}`;
+}
+
+function describe(fault: Fault): string {
+  return `${placeOf(fault)} ${fault.value}`;
 }
 
 function changeOf(before: readonly string[], after: readonly string[]): FaultChange {
@@ -136,6 +182,8 @@ export function refusalOfFaults(faults: FaultSet): string | undefined {
 }
 
 /** Returns true for the set that heals a member. */
-export function isEmpty({ links, disk, responseDelayMs }: FaultSet): boolean {
-  return links.length === 0 && disk === undefined && responseDelayMs === 0;
+export function isEmpty({ mode, links, disk, responseDelayMs }: FaultSet): boolean {
+  return (
+    mode === FaultMode.REPLACE && links.length === 0 && disk === undefined && responseDelayMs === 0
+  );
 }

@@ -121,6 +121,22 @@ export namespace FaultChange {
   export type HEALED = typeof FaultChange.HEALED;
 }
 
+export const FaultMode = {
+  REPLACE: 0,
+  /** ADD - Each fault keeps its own end. A new amount takes the place of an active one until it ends. */
+  ADD: 1,
+  /** REMOVE - Clears the faults whose fields are not zero. */
+  REMOVE: 2,
+} as const;
+
+export type FaultMode = typeof FaultMode[keyof typeof FaultMode];
+
+export namespace FaultMode {
+  export type REPLACE = typeof FaultMode.REPLACE;
+  export type ADD = typeof FaultMode.ADD;
+  export type REMOVE = typeof FaultMode.REMOVE;
+}
+
 export const DiskError = {
   NONE: 0,
   /** FULL - Writes fail with ENOSPC. */
@@ -349,10 +365,25 @@ export interface FaultSet {
   disk:
     | DiskFault
     | undefined;
-  /** The faults are cleared after this time. With 0, they last until they are replaced or the process exits. */
+  /**
+   * The faults are cleared after this time. With 0, they last until they are replaced or the process exits.
+   * In a response, it is the time until the last one ends.
+   */
   durationMs: number;
   /** The time for which the response to a client's call on keys, leases, locks or elections is held back. */
   responseDelayMs: number;
+  /** How a request changes the active faults. */
+  mode: FaultMode;
+  /** A response lists each fault that has a time limit. */
+  ends: FaultEnd[];
+}
+
+export interface FaultEnd {
+  /** 0 for a fault of the disk or the responses. */
+  peer: bigint;
+  /** The name of the fault's field, in camel case. */
+  field: string;
+  remainingMs: number;
 }
 
 /** The faults on the link between this member and a peer. */
@@ -1983,7 +2014,7 @@ export const FaultGetRequest: MessageFns<FaultGetRequest> = {
 };
 
 function createBaseFaultSet(): FaultSet {
-  return { links: [], disk: undefined, durationMs: 0, responseDelayMs: 0 };
+  return { links: [], disk: undefined, durationMs: 0, responseDelayMs: 0, mode: 0, ends: [] };
 }
 
 export const FaultSet: MessageFns<FaultSet> = {
@@ -1999,6 +2030,12 @@ export const FaultSet: MessageFns<FaultSet> = {
     }
     if (message.responseDelayMs !== 0) {
       writer.uint32(32).uint32(message.responseDelayMs);
+    }
+    if (message.mode !== 0) {
+      writer.uint32(40).int32(message.mode);
+    }
+    for (const v of message.ends) {
+      FaultEnd.encode(v!, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -2048,6 +2085,22 @@ export const FaultSet: MessageFns<FaultSet> = {
             message.responseDelayMs = reader.uint32();
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.mode = reader.int32() as any;
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.ends.push(FaultEnd.decode(reader, reader.uint32()));
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2069,6 +2122,90 @@ export const FaultSet: MessageFns<FaultSet> = {
     message.disk = (object.disk !== undefined && object.disk !== null) ? DiskFault.fromPartial(object.disk) : undefined;
     message.durationMs = object.durationMs ?? 0;
     message.responseDelayMs = object.responseDelayMs ?? 0;
+    message.mode = object.mode ?? 0;
+    message.ends = object.ends?.map((e) => FaultEnd.fromPartial(e)) || [];
+    return message;
+  },
+};
+
+function createBaseFaultEnd(): FaultEnd {
+  return { peer: 0n, field: "", remainingMs: 0 };
+}
+
+export const FaultEnd: MessageFns<FaultEnd> = {
+  encode(message: FaultEnd, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.peer !== 0n) {
+      if (BigInt.asUintN(64, message.peer) !== message.peer) {
+        throw new globalThis.Error("value provided for field message.peer of type uint64 too large");
+      }
+      writer.uint32(8).uint64(message.peer);
+    }
+    if (message.field !== "") {
+      writer.uint32(18).string(message.field);
+    }
+    if (message.remainingMs !== 0) {
+      writer.uint32(24).uint32(message.remainingMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FaultEnd {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 1000) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFaultEnd();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.peer = reader.uint64() as bigint;
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.field = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.remainingMs = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+
+  create(base?: DeepPartial<FaultEnd>): FaultEnd {
+    return FaultEnd.fromPartial(base ?? {});
+  },
+  fromPartial(object: DeepPartial<FaultEnd>): FaultEnd {
+    const message = createBaseFaultEnd();
+    message.peer = (object.peer !== undefined && object.peer !== null) ? BigInt(object.peer) : 0n;
+    message.field = object.field ?? "";
+    message.remainingMs = object.remainingMs ?? 0;
     return message;
   },
 };

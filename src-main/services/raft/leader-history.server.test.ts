@@ -85,3 +85,17 @@ test.skipIf(!hasEtcd)('reports a real election in both views alike', inFull, asy
   const won = (await raftEvents(after)).filter((e) => e.kind === 'role' && e.term === detail.term);
   expect(won).toMatchObject([{ node, atMs, ...detail }]);
 });
+
+test.skipIf(!hasEtcd)('keeps the name of a leader that has been removed', inFull, async () => {
+  const { client, clusterId, overviewWhen, first, raftEvents } = await observe(3);
+  const id = first.nodes.find(({ name }) => name === first.leader)?.memberId ?? '';
+  await raftEvents(first);
+  await client.call('members.remove', { clusterId, id, insist: true });
+  const after = await overviewWhen(
+    (o) => hasLeader(o) && o.nodes.every(({ memberId }) => memberId !== id),
+    'it is gone',
+  );
+  const members = (await raftEvents(after)).map(({ member }) => member);
+  expect(members).toContain(first.leader);
+  expect(members).not.toContain(id);
+});

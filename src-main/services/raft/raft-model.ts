@@ -14,6 +14,7 @@ import {
   type Event,
   EventKind,
   FaultChange,
+  FaultMode,
   FaultSet,
   type LogEvent,
   LogEvent_Kind,
@@ -198,7 +199,7 @@ export function logEventOf(event: LogEvent, startMs: number, node: string): Raft
 }
 
 export function faultsOf(faults: FaultSet, names: Names, nowMs: number) {
-  const { links, disk, responseDelayMs, durationMs } = faults;
+  const { links, disk, responseDelayMs, durationMs, ends } = faults;
   const view: FaultsView = {
     links: links.map((link) => ({ ...link, peer: nameOf(link.peer, names) ?? '' })),
     disk: {
@@ -207,6 +208,11 @@ export function faultsOf(faults: FaultSet, names: Names, nowMs: number) {
     },
     ...(responseDelayMs > 0 && { responseDelayMs }),
     endsAtMs: durationMs === 0 ? null : nowMs + durationMs,
+    ends: ends.map(({ peer, field, remainingMs }) => ({
+      peer: nameOf(peer, names) ?? '',
+      field,
+      atMs: nowMs + remainingMs,
+    })),
   };
   return view;
 }
@@ -214,7 +220,7 @@ export function faultsOf(faults: FaultSet, names: Names, nowMs: number) {
 /** `idOf` throws for an unknown name. */
 export function faultSetOf(
   wanted: Pick<FaultsView, 'links' | 'disk' | 'responseDelayMs'>,
-  durationMs: number,
+  { mode, durationMs }: { mode?: 'add' | 'remove' | undefined; durationMs?: number | undefined },
   idOf: (name: string) => string,
 ): FaultSet {
   const errors = { none: DiskError.NONE, full: DiskError.FULL, broken: DiskError.BROKEN } as const;
@@ -222,6 +228,9 @@ export function faultSetOf(
     links: wanted.links.map((link) => ({ ...link, peer: hexToId(idOf(link.peer)) })),
     disk: { syncDelayMs: wanted.disk.syncDelayMs, error: errors[wanted.disk.error] },
     responseDelayMs: wanted.responseDelayMs ?? 0,
-    durationMs,
+    durationMs: durationMs ?? 0,
+    mode: { add: FaultMode.ADD, remove: FaultMode.REMOVE, replace: FaultMode.REPLACE }[
+      mode ?? 'replace'
+    ],
   });
 }

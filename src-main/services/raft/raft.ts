@@ -78,6 +78,8 @@ export class RaftInspector implements Disposable {
   readonly #metrics: RaftMetrics;
   readonly #reports = new Map<string, MemberReport>();
   #events: RaftEventView[] = [];
+  /** Includes the members that have been removed, because events still refer to them. */
+  readonly #names = new Map<string, string>();
   #monitorInterest: Disposable | null = null;
 
   constructor(options: {
@@ -138,7 +140,7 @@ export class RaftInspector implements Disposable {
     };
   }
 
-  /** Replaces the faults of the given members. If one is unreachable, the others are still updated. */
+  /** Changes the faults of the given members. If one is unreachable, the others are still updated. */
   async setFaults(input: CallParsed<'faults.set'>): Promise<void> {
     const peers = input.nodes.flatMap(({ links }) => links.map(({ peer }) => peer));
     const isNameless = ({ name, memberId }: NodeView) => memberId === null && peers.includes(name);
@@ -155,7 +157,7 @@ export class RaftInspector implements Disposable {
     const sets = input.nodes.map(({ node, ...faults }) => ({
       node,
       url: this.#urlOf(node),
-      faults: faultSetOf(faults, input.durationMs ?? 0, idOf),
+      faults: faultSetOf(faults, input, idOf),
     }));
     await allOf(sets.map(({ node, url, faults }) => this.#replaceFaults(node, url, faults)));
     this.#poller.runSoon();
@@ -323,7 +325,8 @@ export class RaftInspector implements Disposable {
 
   #view(): RaftView {
     const { cluster, nodes, leader, term, quorum, events: changes } = this.#monitor.latest();
-    const names = namesOf(nodes);
+    const names = this.#names;
+    for (const [id, name] of namesOf(nodes)) names.set(id, name);
     const seen = observedEvents(changes, (name) => this.#reports.get(name)?.reportsSinceMs ?? null);
     const nameOf = (id: string) => names.get(id) ?? id;
     const report = withDurations(this.#events, changes).map((event) => ({

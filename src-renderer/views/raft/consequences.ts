@@ -6,11 +6,15 @@ import type { RaftTranslate } from './messages.ts';
 /** Describes the expected effects of a fault before it is injected. */
 export function consequences(view: RaftView, request: FaultRequest, w: RaftTranslate): string[] {
   const outlook = outlookOf(view, request);
-  const { writes, connected, voters, keepsLeader } = outlook;
+  const { writes, connected, voters, keepsLeader, through } = outlook;
   if (writes === 'fail') {
     return [w('conNoQuorum', { n: connected, total: voters, quorum: view.quorum })];
   }
   const texts = [effectOf(view, request, outlook, w)];
+  for (const passage of ['fail', 'restarts', 'uncertain', 'slow'] as const) {
+    const nodes = [...through.keys()].filter((name) => through.get(name) === passage);
+    if (nodes.length > 0) texts.push(w(`through_${passage}`, { nodes: nodes.join(', ') }));
+  }
   if (writes === 'uncertain') return [...texts, w('conUncertain')];
   if (view.leader !== null && !keepsLeader) texts.push(w('conElection', { leader: view.leader }));
   return writes === 'interrupted' ? [...texts, w('conInterrupted')] : texts;

@@ -17,12 +17,18 @@ export interface Outlook {
   voters: number;
   /** The current leader is still connected to a quorum. */
   keepsLeader: boolean;
+  /** What happens to a write through each voter, once the cluster has a leader. */
+  through: ReadonlyMap<string, Passage>;
 }
+
+/** restarts: writes fail until the node is back. uncertain: some time out. */
+export type Passage = 'succeed' | 'slow' | 'uncertain' | 'restarts' | 'fail';
 
 interface Voter {
   name: string;
   links: NodeFaults['links'];
   syncDelayMs: number;
+  responseDelayMs: number;
   /** It restarts on request, or after its disk has failed. */
   restarts: boolean;
 }
@@ -53,11 +59,41 @@ export function outlookOf(view: RaftView, request: FaultRequest): Outlook {
   const isSafe = keepsLeader
     ? groupOf(leader, running, isReliable).length >= quorum
     : hasClique(running, quorum, isReliable);
-  const facts = { connected, keepsLeader, voters: votersOf(view).length };
+  const leaders = keepsLeader
+    ? [leader]
+    : running.filter((one) => groupOf(one, running, isConnected).length >= quorum);
+  const through = new Map(
+    votersOf(view).map(({ name }) => {
+      const node = running.find((one) => one.name === name);
+      return [name, node ? passageOf(node, leaders, running, quorum) : 'fail'] as const;
+    }),
+  );
+  const facts = { connected, keepsLeader, through, voters: votersOf(view).length };
   if (connected < quorum) return { ...facts, writes: 'fail' };
   if (!isSafe) return { ...facts, writes: 'uncertain' };
   const staying = running.filter(({ restarts }) => !restarts);
   return { ...facts, writes: mostConnected(staying) < quorum ? 'interrupted' : 'succeed' };
+}
+
+/** A node forwards a write to the leader, and responds once it has stored and applied the entry itself. */
+function passageOf(
+  node: Voter,
+  leaders: readonly Voter[],
+  running: readonly Voter[],
+  quorum: number,
+): Passage {
+  const links = leaders.map((leader) => linkBetween(node, leader));
+  if (links.every(({ isCut }) => isCut)) return 'fail';
+  if (node.restarts) return 'restarts';
+  // Raft resends entries, but not a forwarded write.
+  if (links.some(({ isCut, lossPerMille }) => isCut || lossPerMille > 0)) return 'uncertain';
+  const isPrompt = (leader: Voter, voter: Voter) => {
+    const { isCut, delayMs } = linkBetween(leader, voter);
+    return !isCut && delayMs + voter.syncDelayMs === 0;
+  };
+  const isFast = (leader: Voter) =>
+    isPrompt(leader, node) && running.filter((one) => isPrompt(leader, one)).length >= quorum;
+  return node.responseDelayMs === 0 && leaders.some(isFast) ? 'succeed' : 'slow';
 }
 
 function votersOf({ members }: RaftView): RaftView['members'] {
@@ -74,11 +110,18 @@ function runningVoters(view: RaftView, request: FaultRequest): Voter[] {
   return votersOf(view).flatMap(({ name, source, process, faults }): Voter[] => {
     const kind = name === request.node ? request.kind : null;
     // A node's faults end with its process.
-    if (kind === 'restart') return [{ name, links: [], syncDelayMs: 0, restarts: true }];
+    if (kind === 'restart')
+      return [{ name, links: [], syncDelayMs: 0, responseDelayMs: 0, restarts: true }];
     if (kind === 'kill' || kind === 'pause' || source === null || process === 'paused') return [];
-    const { links = [], disk } = planned.find(({ node }) => node === name) ?? faults ?? {};
-    const restarts = (disk?.error ?? 'none') !== 'none';
-    return [{ name, links, syncDelayMs: disk?.syncDelayMs ?? 0, restarts }];
+    const added = planned.find(({ node }) => node === name);
+    const byPeer = Map.groupBy(
+      [...(faults?.links ?? []), ...(added?.links ?? [])],
+      ({ peer }) => peer,
+    );
+    const links = [...byPeer].map(([peer, [active, next]]) => ({ peer, ...active, ...next }));
+    const { syncDelayMs = 0, error = 'none' } = { ...faults?.disk, ...added?.disk };
+    const responseDelayMs = faults?.responseDelayMs ?? 0;
+    return [{ name, links, syncDelayMs, responseDelayMs, restarts: error !== 'none' }];
   });
 }
 

@@ -49,80 +49,46 @@ export function amountOf(kind: FaultKind): { start: number; max: number } | null
   return null;
 }
 
-/** Edits a copy of the active faults, because `faults.set` replaces all faults of a member. */
-class FaultEdit {
-  readonly #members: readonly RaftMemberView[];
-  readonly #changed = new Map<string, NodeFaults>();
-
-  constructor(members: readonly RaftMemberView[]) {
-    this.#members = members;
+/** Returns the per-node settings of one fault, for `faults.set` to add or remove. */
+export function planOf(
+  members: readonly RaftMemberView[],
+  { kind, node, peer, amount }: FaultRequest | ActiveFault,
+): NodeFaults[] {
+  const link = (fault: Partial<Link>) => [{ node, links: [{ peer, ...fault }] }];
+  const own = (faults: Partial<NodeFaults>) => [{ node, links: [], ...faults }];
+  switch (kind) {
+    case 'isolate':
+    case 'cutBoth': {
+      const others = members.filter(({ name }) =>
+        kind === 'isolate' ? name !== node : name === peer,
+      );
+      const cut = (name: string) => ({ peer: name, cutOutgoing: true, cutIncoming: true });
+      // A link is cut at both ends, so that it stays cut if one member restarts.
+      const ends = others.filter(({ faults }) => faults !== null);
+      return [
+        { node, links: others.map(({ name }) => cut(name)) },
+        ...ends.map(({ name }) => ({ node: name, links: [cut(node)] })),
+      ];
+    }
+    case 'cutOut':
+      return link({ cutOutgoing: true });
+    case 'cutIn':
+      return link({ cutIncoming: true });
+    case 'delay':
+      return link({ delayMs: amount });
+    case 'loss':
+      return link({ lossPerMille: amount });
+    case 'slowDisk':
+      return own({ disk: { syncDelayMs: amount } });
+    case 'fullDisk':
+      return own({ disk: { error: 'full' } });
+    case 'brokenDisk':
+      return own({ disk: { error: 'broken' } });
+    case 'slowResponses':
+      return own({ responseDelayMs: amount });
+    default:
+      return [];
   }
-
-  of(name: string): NodeFaults {
-    return this.#changed.getOrInsertComputed(name, () => {
-      const { faults } = this.#members.find((member) => member.name === name) ?? { faults: null };
-      return {
-        node: name,
-        links: structuredClone(faults?.links ?? []),
-        disk: { ...(faults?.disk ?? { syncDelayMs: 0, error: 'none' as const }) },
-        ...(faults?.responseDelayMs && { responseDelayMs: faults.responseDelayMs }),
-      };
-    });
-  }
-
-  link(name: string, peer: string, fault: Partial<Link>): void {
-    const { links } = this.of(name);
-    const at = links.findIndex((one) => one.peer === peer);
-    if (at < 0) links.push({ peer, ...fault });
-    else links[at] = { ...(links[at] as Link), ...fault };
-  }
-
-  /** Cuts or restores the link at both ends, so that it stays cut if one member restarts. */
-  both(name: string, peer: string, isCut: boolean): void {
-    const supportsFaults = this.#members.some((one) => one.name === peer && one.faults !== null);
-    this.link(name, peer, { cutOutgoing: isCut, cutIncoming: isCut });
-    if (supportsFaults) this.link(peer, name, { cutOutgoing: isCut, cutIncoming: isCut });
-  }
-
-  disk(name: string, change: NodeFaults['disk']): void {
-    const node = this.of(name);
-    node.disk = { ...node.disk, ...change };
-  }
-
-  plan(): NodeFaults[] {
-    return [...this.#changed.values()];
-  }
-}
-
-/** Returns the per-node settings that add this fault to the active ones. */
-export function planOf(members: readonly RaftMemberView[], request: FaultRequest): NodeFaults[] {
-  const edit = new FaultEdit(members);
-  const { kind, node, peer, amount } = request;
-  if (kind === 'isolate') {
-    for (const { name } of members) if (name !== node) edit.both(node, name, true);
-  } else if (kind === 'cutBoth') edit.both(node, peer, true);
-  else if (kind === 'cutOut') edit.link(node, peer, { cutOutgoing: true });
-  else if (kind === 'delay') edit.link(node, peer, { delayMs: amount });
-  else if (kind === 'loss') edit.link(node, peer, { lossPerMille: amount });
-  else if (kind === 'slowDisk') edit.disk(node, { syncDelayMs: amount });
-  else if (kind === 'fullDisk') edit.disk(node, { error: 'full' });
-  else if (kind === 'brokenDisk') edit.disk(node, { error: 'broken' });
-  return edit.plan();
-}
-
-/** Returns the per-node settings that remove this fault and keep the others. */
-export function planWithout(members: readonly RaftMemberView[], fault: ActiveFault): NodeFaults[] {
-  const edit = new FaultEdit(members);
-  const { kind, node, peer } = fault;
-  if (kind === 'cutBoth') edit.both(node, peer, false);
-  else if (kind === 'cutOut') edit.link(node, peer, { cutOutgoing: false });
-  else if (kind === 'cutIn') edit.link(node, peer, { cutIncoming: false });
-  else if (kind === 'delay') edit.link(node, peer, { delayMs: 0 });
-  else if (kind === 'loss') edit.link(node, peer, { lossPerMille: 0 });
-  else if (kind === 'slowDisk') edit.disk(node, { syncDelayMs: 0 });
-  else if (kind === 'slowResponses') edit.of(node).responseDelayMs = 0;
-  else if (kind === 'fullDisk' || kind === 'brokenDisk') edit.disk(node, { error: 'none' });
-  return edit.plan();
 }
 
 /** One active fault. A link that is cut at both ends is listed once. */
@@ -163,20 +129,28 @@ export function activeFaults({ members }: { members: readonly FaultedMember[] })
       add({ kind: 'down', node, peer: '', amount: 0, endsAtMs: null });
     }
     if (faults === null) continue;
-    const { endsAtMs, links, disk, responseDelayMs = 0 } = faults;
+    const { ends = [], links, disk, responseDelayMs = 0 } = faults;
+    const addAt = (
+      peer: string,
+      kind: ActiveFault['kind'],
+      amount: number,
+      ...fields: string[]
+    ) => {
+      const own = ends.filter((end) => end.peer === peer && fields.includes(end.field));
+      const endsAtMs = own.length === 0 ? null : Math.min(...own.map(({ atMs }) => atMs));
+      add({ kind, node, peer, amount, endsAtMs });
+    };
     for (const { peer, cutOutgoing, cutIncoming, delayMs, lossPerMille } of links) {
-      const cut = { node, peer, amount: 0, endsAtMs };
-      if (cutOutgoing && cutIncoming) add({ kind: 'cutBoth', ...cut });
-      else if (cutOutgoing) add({ kind: 'cutOut', ...cut });
-      else if (cutIncoming) add({ kind: 'cutIn', ...cut });
-      if (delayMs > 0) add({ kind: 'delay', node, peer, amount: delayMs, endsAtMs });
-      if (lossPerMille > 0) add({ kind: 'loss', node, peer, amount: lossPerMille, endsAtMs });
+      if (cutOutgoing && cutIncoming) addAt(peer, 'cutBoth', 0, 'cutOutgoing', 'cutIncoming');
+      else if (cutOutgoing) addAt(peer, 'cutOut', 0, 'cutOutgoing');
+      else if (cutIncoming) addAt(peer, 'cutIn', 0, 'cutIncoming');
+      if (delayMs > 0) addAt(peer, 'delay', delayMs, 'delayMs');
+      if (lossPerMille > 0) addAt(peer, 'loss', lossPerMille, 'lossPerMille');
     }
-    const own = { node, peer: '', endsAtMs };
-    if (disk.syncDelayMs > 0) add({ kind: 'slowDisk', ...own, amount: disk.syncDelayMs });
-    if (responseDelayMs > 0) add({ kind: 'slowResponses', ...own, amount: responseDelayMs });
-    if (disk.error === 'full') add({ kind: 'fullDisk', ...own, amount: 0 });
-    if (disk.error === 'broken') add({ kind: 'brokenDisk', ...own, amount: 0 });
+    if (disk.syncDelayMs > 0) addAt('', 'slowDisk', disk.syncDelayMs, 'syncDelayMs');
+    if (responseDelayMs > 0) addAt('', 'slowResponses', responseDelayMs, 'responseDelayMs');
+    if (disk.error === 'full') addAt('', 'fullDisk', 0, 'error');
+    if (disk.error === 'broken') addAt('', 'brokenDisk', 0, 'error');
   }
   return [...found.values()];
 }

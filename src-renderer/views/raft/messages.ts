@@ -223,8 +223,11 @@ const en = {
   conDelay: 'Each round trip between {node} and {peer} takes {ms} ms longer.',
   conLoss:
     '{amount} of every 1,000 messages between {node} and {peer} are dropped. Raft resends entries, so no committed write is lost.',
-  conSlowDisk:
-    'Each WAL sync on {node} takes {ms} ms longer. Writes slow down only if {node} is the leader or is needed for quorum.',
+  through_fail: 'Writes through {nodes} fail or time out.',
+  through_restarts: 'Writes through {nodes} can fail until the restart is complete.',
+  through_uncertain: 'Some writes through {nodes} may time out.',
+  through_slow: 'Writes through {nodes} take longer.',
+  conSlowDisk: 'Each WAL sync on {node} takes {ms} ms longer.',
   conFullDisk:
     'The next write on {node} fails with a full disk, and the node crashes. It restarts with a working disk.',
   conBrokenDisk:
@@ -461,8 +464,11 @@ const zh: Translation<typeof en> = {
   conDelay: '{node} 与 {peer} 之间的每次往返增加 {ms} 毫秒。',
   conLoss:
     '{node} 与 {peer} 之间每千条消息丢失 {amount} 条。Raft 会重发条目，已提交的写入不会丢失。',
-  conSlowDisk:
-    '{node} 的每次 WAL 同步增加 {ms} 毫秒。只有 {node} 是领导者或法定人数需要它时，写入才会变慢。',
+  through_fail: '经由 {nodes} 的写入会失败或超时。',
+  through_restarts: '重启完成之前，经由 {nodes} 的写入可能失败。',
+  through_uncertain: '经由 {nodes} 的部分写入可能超时。',
+  through_slow: '经由 {nodes} 的写入会变慢。',
+  conSlowDisk: '{node} 的每次 WAL 同步增加 {ms} 毫秒。',
   conFullDisk: '{node} 的下一次写入因磁盘已满而失败，节点崩溃；随后以正常的磁盘重新启动。',
   conBrokenDisk: '{node} 的下一次同步失败，节点崩溃；随后以正常的磁盘重新启动。',
   conPause: '{node} 像死机一样卡住：连接保持打开，但不响应。',

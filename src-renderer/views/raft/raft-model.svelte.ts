@@ -11,7 +11,6 @@ import {
   isLinkKind,
   isProcessKind,
   planOf,
-  planWithout,
 } from './fault-plan.ts';
 
 export const DURATIONS = { for10: 10_000, for30: 30_000, for60: 60_000, forEver: null } as const;
@@ -103,7 +102,7 @@ export class RaftModel {
       }
       const nodes = planOf(this.view?.members ?? [], this.request);
       const duration = durationMs === null ? {} : { durationMs };
-      await this.#client.call('faults.set', { clusterId, nodes, ...duration });
+      await this.#client.call('faults.set', { clusterId, nodes, mode: 'add', ...duration });
     });
   }
 
@@ -119,20 +118,18 @@ export class RaftModel {
     return result;
   }
 
-  /** Removes one fault. The other faults keep their remaining duration. */
+  /** Removes one fault. */
   undo(fault: ActiveFault): Promise<boolean> {
     return this.#do('heal', async () => {
       const clusterId = this.#clusterId;
-      const { kind, node, endsAtMs } = fault;
+      const { kind, node } = fault;
       if (kind === 'paused' || kind === 'down') {
         const call = kind === 'paused' ? 'nodes.resume' : 'nodes.start';
         await this.#client.call(call, { clusterId, node });
         return;
       }
-      const nodes = planWithout(this.view?.members ?? [], fault);
-      const leftMs = endsAtMs === null ? null : Math.max(1, endsAtMs - (this.view?.atMs ?? 0));
-      const duration = leftMs === null ? {} : { durationMs: leftMs };
-      await this.#client.call('faults.set', { clusterId, nodes, ...duration });
+      const nodes = planOf(this.view?.members ?? [], fault);
+      await this.#client.call('faults.set', { clusterId, nodes, mode: 'remove' });
     });
   }
 

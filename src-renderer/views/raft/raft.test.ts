@@ -3,7 +3,7 @@ import type { FaultsView, RaftEventView, RaftMemberView, RaftView } from '#contr
 import { utf8Encode } from '#lib/bytes.ts';
 import { fill } from '#lib/i18n/catalogue.ts';
 import { consequences } from './consequences.ts';
-import { activeFaults, type FaultRequest, planOf, planWithout } from './fault-plan.ts';
+import { activeFaults, type FaultRequest, planOf } from './fault-plan.ts';
 import { type RaftTranslate, raftMessages } from './messages.ts';
 import { ReadsModel } from './reads-model.svelte.ts';
 import { eventText, faultTexts, sentenceOf, stateOf } from './status-text.ts';
@@ -176,20 +176,12 @@ describe('the state of a member', () => {
 });
 
 describe('a fault plan', () => {
-  test('isolates a node at both ends of its links, and keeps existing faults', () => {
-    const slow = { ...none, links: [{ ...link, peer: 'n1', delayMs: 5 }] };
-    const members = [member('n1'), member('n2', { faults: slow }), member('n3', { faults: null })];
+  test('isolates a node at both ends of its links', () => {
+    const members = [member('n1'), member('n2'), member('n3', { faults: null })];
     const cut = { cutOutgoing: true, cutIncoming: true };
     expect(planOf(members, request({}))).toEqual([
-      {
-        node: 'n1',
-        links: [
-          { peer: 'n2', ...cut },
-          { peer: 'n3', ...cut },
-        ],
-        disk: none.disk,
-      },
-      { node: 'n2', links: [{ ...link, peer: 'n1', delayMs: 5, ...cut }], disk: none.disk },
+      { node: 'n1', links: ['n2', 'n3'].map((peer) => ({ peer, ...cut })) },
+      { node: 'n2', links: [{ peer: 'n1', ...cut }] },
     ]);
   });
 
@@ -199,9 +191,9 @@ describe('a fault plan', () => {
     expect(of({ kind: 'cutOut' })?.links).toEqual([{ peer: 'n2', cutOutgoing: true }]);
     expect(of({ kind: 'delay', amount: 70 })?.links).toEqual([{ peer: 'n2', delayMs: 70 }]);
     expect(of({ kind: 'loss', amount: 70 })?.links).toEqual([{ peer: 'n2', lossPerMille: 70 }]);
-    expect(of({ kind: 'slowDisk', amount: 9 })?.disk).toEqual({ syncDelayMs: 9, error: 'none' });
-    expect(of({ kind: 'fullDisk' })?.disk).toEqual({ syncDelayMs: 0, error: 'full' });
-    expect(of({ kind: 'brokenDisk' })?.disk).toEqual({ syncDelayMs: 0, error: 'broken' });
+    expect(of({ kind: 'slowDisk', amount: 9 })?.disk).toEqual({ syncDelayMs: 9 });
+    expect(of({ kind: 'fullDisk' })?.disk).toEqual({ error: 'full' });
+    expect(of({ kind: 'brokenDisk' })?.disk).toEqual({ error: 'broken' });
   });
 });
 
@@ -234,26 +226,15 @@ test('counts an isolated member as one fault, and a stopped one as none', () => 
   expect(faultTexts([member('n1'), n2, ...others], w)).toEqual(['n2–n1 link cut', 'n3 paused']);
 });
 
-test('healing one fault keeps the others', () => {
-  const cut = { ...link, cutOutgoing: true, cutIncoming: true };
-  const slow = { syncDelayMs: 7, error: 'none' } as const;
-  const members = [
-    member('n1', {
-      faults: { links: [{ ...cut, peer: 'n2', delayMs: 5 }], disk: slow, endsAtMs: null },
-    }),
-    member('n2', { faults: { ...none, links: [{ ...cut, peer: 'n1' }] } }),
-    member('n3', { process: 'stopped', source: null, faults: null }),
-  ];
-  const [cutOff, delayed, slowed, down] = activeFaults({ members });
-  if (!cutOff || !delayed || !slowed) throw new Error('three faults were made');
-  const healed = { cutOutgoing: false, cutIncoming: false };
-  expect(planWithout(members, cutOff)).toEqual([
-    { node: 'n1', links: [{ ...link, peer: 'n2', delayMs: 5, ...healed }], disk: slow },
-    { node: 'n2', links: [{ ...link, peer: 'n1', ...healed }], disk: none.disk },
+test('each active fault has its own end, and a plan that names only that fault', () => {
+  const links = [{ ...link, peer: 'n2', cutOutgoing: true, delayMs: 5 }];
+  const ends = [{ peer: 'n2', field: 'delayMs', atMs: 10_000 }];
+  const members = [member('n1', { faults: { ...none, links, ends, responseDelayMs: 7 } })];
+  expect(activeFaults({ members }).map((one) => [one.endsAtMs, ...planOf(members, one)])).toEqual([
+    [null, { node: 'n1', links: [{ peer: 'n2', cutOutgoing: true }] }],
+    [10_000, { node: 'n1', links: [{ peer: 'n2', delayMs: 5 }] }],
+    [null, { node: 'n1', links: [], responseDelayMs: 7 }],
   ]);
-  expect(planWithout(members, delayed)[0]?.links).toEqual([{ ...cut, peer: 'n2', delayMs: 0 }]);
-  expect(planWithout(members, slowed)[0]?.disk).toEqual(none.disk);
-  expect(down).toMatchObject({ kind: 'down', node: 'n3' });
 });
 
 describe('the timeline', () => {
@@ -401,7 +382,10 @@ describe('the consequences of a fault', () => {
   test('warn of a slow link or a restart only if the quorum needs that node', () => {
     const members = [...view().members.slice(0, 2), member('n3', { source: null })];
     const warnings = (of: RaftView, changes: Partial<FaultRequest>) =>
-      consequences(of, request(changes), w).slice(1).join();
+      consequences(of, request(changes), w)
+        .slice(1)
+        .filter((text) => !text.includes('rites through'))
+        .join();
     expect(warnings(view(), { kind: 'delay', amount: 2_000 })).toBe('');
     expect(warnings(view({ members }), { kind: 'delay', amount: 299 })).toBe('');
     expect(warnings(view({ members }), { kind: 'delay', amount: 300 })).toContain('may time out');

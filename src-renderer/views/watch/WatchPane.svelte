@@ -121,6 +121,8 @@ export function focusSearch(): void {
           text={events.isSearching ? '' : w('noneMatchText', { n: events.kept })}
           testid="watch-none"
         />
+      {:else if session.hold.reason === 'paused'}
+        <EmptyState title={w('heldTitle')} testid="watch-held" />
       {:else if session.isOpen && starless !== null}
         <EmptyState title={w('starTitle')} text={w('starText', { target: displayBytes(target.key) })} testid="watch-waiting">
           <Button variant="primary" testid="watch-without-star" onclick={() => onreplace(starless)}>

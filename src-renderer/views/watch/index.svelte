@@ -22,7 +22,7 @@ import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { useKept, useKeptState, useRouteParams } from '#lib/workspace/view-state.svelte.ts';
 import { saveEvents } from './events/event-export.ts';
 import { watchMessages } from './messages.ts';
-import { MAX_RULES } from './notifications/notice-rules.svelte.ts';
+import { MAX_RULES, type NoticeRule } from './notifications/notice-rules.svelte.ts';
 import RulesDialog from './notifications/RulesDialog.svelte';
 import { sentenceOf } from './status.ts';
 import WatchFormBar from './WatchFormBar.svelte';
@@ -103,15 +103,22 @@ function watchKey(key: Uint8Array, scope: Scope): void {
   }
 }
 
-/** Adds a rule for every change of a key, and the watch that the rule needs. */
-function notifyOfKey(key: Uint8Array): void {
-  watchKey(key, 'key');
-  if (!board.rules.add({ prefix: key, isKey: true, type: 'any', threshold: 1, seconds: 1 })) {
-    app.toasts.failed(w('rulesFull', { max: MAX_RULES }));
-    return;
+/** Starts the watch that a rule needs. Returns false if it cannot, for the reason in `refusal`. */
+function watchFor(rule: NoticeRule): boolean {
+  return !isStopped && board.watchFor(rule);
+}
+
+/** Adds a rule for every change of a key, if its watch can run. */
+function notifyOfKey(prefix: Uint8Array): void {
+  const rule = { prefix, isKey: true, type: 'any', threshold: 1, seconds: 1 } as const;
+  const key = displayBytes(prefix);
+  const refuse = (why: string) => app.toasts.failed(w('ruleRefused', { key, why }));
+  if (!watchFor(rule)) refuse(refusal ?? '');
+  else if (!board.rules.add(rule)) refuse(w('rulesFull', { max: MAX_RULES }));
+  else {
+    app.toasts.done(w('ruleAdded', { key }));
+    if (board.rules.permission === 'default') void board.rules.request();
   }
-  app.toasts.done(w('ruleAdded', { key: displayBytes(key) }));
-  if (board.rules.permission === 'default') void board.rules.request();
 }
 
 const actions = {
@@ -293,6 +300,8 @@ async function exportEvents(session: WatchSession): Promise<void> {
   open={areRulesOpen}
   rules={board.rules}
   isWatched={(rule) => board.feeds(rule)}
+  {refusal}
+  onwatch={watchFor}
   onclose={() => (areRulesOpen = false)}
 />
 

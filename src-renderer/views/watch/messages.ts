@@ -80,6 +80,7 @@ const en = {
   watchReadable: 'Watch all readable keys',
   waitingReadable: 'Changes to any key that this user can read appear here.',
   waitingTitle: 'Waiting for the first event',
+  heldTitle: 'The list is paused',
   waitingPrefix: 'Changes to keys that start with {target} appear here.',
   starTitle: '* is not a wildcard',
   starText:
@@ -172,8 +173,9 @@ const en = {
   rulesOn: { one: '1 notification rule is on.', other: '{n} notification rules are on.' },
   rulesUnwatched: '{n} cannot notify without a running watch.',
   ruleAdded: 'Added a notification rule for {key}',
+  ruleRefused: 'Cannot notify you of changes to {key}. {why}',
   rulesIntro:
-    'Get a desktop notification when an open watch receives events that match a rule, even while Raftdeck is in the background.',
+    'Get a desktop notification when events match a rule, even while Raftdeck is in the background.',
   rulesDenied:
     'Notifications are blocked, so rules notify only in this window. Allow notifications for Raftdeck in your browser or system settings.',
   rulesUnsupported:
@@ -188,6 +190,7 @@ const en = {
   ruleSeconds: 'Seconds',
   ruleUnit: 's',
   ruleAdd: 'Add rule',
+  ruleWatch: 'Start its watch',
   ruleAny: 'puts and deletes',
   rulePut: 'puts',
   ruleDelete: 'deletes',
@@ -201,6 +204,8 @@ const en = {
   thresholdBad: 'Enter a number of events from 1 to {max}.',
   secondsBad: 'Enter a number of seconds from 1 to {max}.',
   noticeOpen: 'Show events',
+  noticeGapTitle: 'Rules may have missed changes',
+  noticeGap: 'A watch did not receive events for a time. Check History for them.',
   noticeTitleOne: { one: '1 event matched a rule', other: '{n} events matched a rule' },
   noticeTitleMany: { one: '1 event within {seconds} s', other: '{n} events within {seconds} s' },
 } as const satisfies Catalogue;
@@ -278,6 +283,7 @@ const zh: Translation<typeof en> = {
   watchReadable: '监听所有可读的键',
   waitingReadable: '该用户可读取的任何键的变更都会显示在这里。',
   waitingTitle: '等待第一个事件',
+  heldTitle: '列表已暂停',
   waitingPrefix: '以 {target} 开头的键的变更会显示在这里。',
   starTitle: '* 不是通配符',
   starText: '此监听正在等待 {target}，其中的 * 只是普通字符。前缀本身即可涵盖其下所有键。',
@@ -363,7 +369,8 @@ const zh: Translation<typeof en> = {
   rulesOn: '已启用 {n} 条通知规则。',
   rulesUnwatched: '其中 {n} 条缺少运行中的监听，无法通知。',
   ruleAdded: '已为 {key} 添加通知规则',
-  rulesIntro: '已打开的监听收到符合规则的事件时发出桌面通知，即使 Raftdeck 在后台运行。',
+  ruleRefused: '无法通知 {key} 的变更。{why}',
+  rulesIntro: '出现符合规则的事件时发出桌面通知，即使 Raftdeck 在后台运行。',
   rulesDenied: 'Raftdeck 的通知被禁止。请在浏览器或系统设置中允许；在此期间规则只在此窗口中提示。',
   rulesUnsupported: '此环境不支持桌面通知；规则只在此窗口中提示。',
   rulesAsk: '允许通知之前，规则只在此窗口中提示。',
@@ -376,6 +383,7 @@ const zh: Translation<typeof en> = {
   ruleSeconds: '秒数',
   ruleUnit: '秒内',
   ruleAdd: '添加规则',
+  ruleWatch: '启动其监听',
   ruleAny: '写入和删除',
   rulePut: '写入',
   ruleDelete: '删除',
@@ -389,6 +397,8 @@ const zh: Translation<typeof en> = {
   thresholdBad: '请输入 1 到 {max} 的事件数。',
   secondsBad: '请输入 1 到 {max} 的秒数。',
   noticeOpen: '显示事件',
+  noticeGapTitle: '规则可能遗漏了变更',
+  noticeGap: '监听有一段时间未收到事件。请在“历史”中查看这些变更。',
   noticeTitleOne: '{n} 个事件符合规则',
   noticeTitleMany: '{seconds} 秒内有 {n} 个事件',
 };

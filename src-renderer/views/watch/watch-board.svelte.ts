@@ -77,6 +77,8 @@ export class WatchBoard {
       progress,
       seen: this.seen,
       observe: (from, arrival) => this.#observe(from, arrival),
+      observeGap: ({ id }, revision) =>
+        this.rules.observeGap((rule) => feeds(target, rule), revision, id),
     });
     this.sessions = [...this.sessions, session];
     return session;
@@ -84,7 +86,8 @@ export class WatchBoard {
 
   /** Shows the watch on a target, and opens one if necessary. Returns null if the limit is reached. */
   show(target: WatchTarget): WatchSession | null {
-    const open = this.sessions.find((session) => sameTarget(session.target, target));
+    const same = this.sessions.filter((session) => sameTarget(session.target, target));
+    const open = same.find(({ isOpen }) => isOpen) ?? same[0];
     if (open === undefined) return this.start(target);
     this.activeId = open.id;
     return open;
@@ -122,12 +125,23 @@ export class WatchBoard {
   }
 
   /** Returns whether an open watch receives any events that the rule matches. */
-  feeds({ prefix, isKey, type }: NoticeRule): boolean {
-    return this.sessions.some(({ isOpen, target }) => {
-      const key = !isKey && startsWith(target.key, prefix) ? target.key : prefix;
-      const isDelete = (type === 'any' ? target.only : type) === 'delete';
-      return isOpen && covers(target, key, isDelete);
-    });
+  feeds(rule: NoticeRule): boolean {
+    return this.sessions.some(({ isOpen, target }) => isOpen && feeds(target, rule));
+  }
+
+  /** Runs the watch that a rule needs, unless a wider one is running. Returns false if the limit is reached. */
+  watchFor(rule: NoticeRule): boolean {
+    const wanted = targetOf(rule);
+    const suffices = ({ target }: WatchSession) =>
+      (target.only === null || target.only === rule.type) &&
+      (rule.isKey || target.scope === 'prefix') &&
+      covers({ ...target, only: null }, rule.prefix, false);
+    const running = this.sessions.find((session) => session.isOpen && suffices(session));
+    // A rule without a prefix is about whatever the user watches.
+    if (running === undefined && rule.prefix.length === 0 && this.feeds(rule)) return true;
+    const session = this.show(running?.target ?? wanted);
+    session?.restartObservingFromNow();
+    return session !== null;
   }
 
   /** Returns the watches to reopen after a reload. */
@@ -188,4 +202,14 @@ export class WatchBoard {
     }
     this.rules.observe(events);
   }
+}
+
+function feeds(target: WatchTarget, { prefix, isKey, type }: NoticeRule): boolean {
+  const key = !isKey && startsWith(target.key, prefix) ? target.key : prefix;
+  return covers(target, key, (type === 'any' ? target.only : type) === 'delete');
+}
+
+function targetOf({ prefix: key, isKey }: NoticeRule): WatchTarget {
+  const scope = isKey ? 'key' : 'prefix';
+  return { scope, key, rangeEnd: new Uint8Array(), startRevision: 0, only: null };
 }

@@ -13,7 +13,6 @@ import { AwaitedClusters } from './awaited-clusters.ts';
 import { frameSchedule } from './frame-schedule.ts';
 import { watchMessages } from './messages.ts';
 import { DesktopNotifier, type NoticePresenter } from './notifications/desktop-notifier.ts';
-import type { Notice } from './notifications/notice-rules.svelte.ts';
 import {
   hasActiveRule,
   loadWatchList,
@@ -79,15 +78,19 @@ function createWatchHost(
   const workspace = app.workspace.of(cluster);
   const w = app.i18n.messages(watchMessages);
   const presenter: NoticePresenter = {
-    title: ({ rule, count }: Notice) => {
+    title: (notice) => {
       const { name } = app.clusters.byId(clusterId) ?? cluster;
+      if ('isGap' in notice) return `${name} · ${w('noticeGapTitle')}`;
+      const { rule, count } = notice;
       const events =
         rule.threshold === 1
           ? w('noticeTitleOne', { n: count })
           : w('noticeTitleMany', { n: count, seconds: rule.seconds });
       return `${name} · ${events}`;
     },
-    body: async ({ key, isDelete, deletion }: Notice) => {
+    body: async (notice) => {
+      if ('isGap' in notice) return w('noticeGap');
+      const { key, isDelete, deletion } = notice;
       const event = `${isDelete ? w('del') : w('put')} ${key}`;
       if (deletion === undefined || !can(cluster, 'leases')) return event;
       const [lease] = await readDeletedLeases([deletion], lookUpLeases(client, clusterId));

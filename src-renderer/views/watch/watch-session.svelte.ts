@@ -37,6 +37,8 @@ export interface SessionOptions {
   /** The store's revisions as observed outside this watch, for lag detection. */
   seen?: ObservedRevisions | undefined;
   observe?: Observe;
+  /** Called when `observe` may have missed events up to a revision. */
+  observeGap?: (session: WatchSession, revision: number) => void;
 }
 
 export type WatchStatus =
@@ -150,7 +152,7 @@ export class WatchSession {
   /** Returns whether this watch has already passed an event to `observe`. */
   hasObserved(key: Uint8Array, isDelete: boolean, revision: number): boolean {
     const isPassed = this.#observedTo < revision && revision <= this.#cursor.position;
-    return isPassed && this.status === 'live' && covers(this.target, key, isDelete);
+    return isPassed && this.#hasOpened && covers(this.target, key, isDelete);
   }
 
   /** Selects an event and freezes the list until `closeDetail` or `resume`. */
@@ -218,6 +220,14 @@ export class WatchSession {
   /** Resumes after `stop` or a failure. Missed events leave a gap row. */
   restart(): void {
     if (!this.isOpen) this.#connect();
+  }
+
+  /** Like `restart`, but `observe` does not receive the events that the watch has missed. */
+  restartObservingFromNow(): void {
+    if (this.isOpen) return;
+    this.#hasOpened = false;
+    this.#observedTo = 0;
+    this.#connect();
   }
 
   /** Resumes after a refusal. The consent covers only this replay. */
@@ -349,6 +359,7 @@ export class WatchSession {
         this.#observedTo = item.revision;
         this.#pastTo = item.revision;
         this.#leaveGap({ from: 0, to: item.revision });
+        this.#options.observeGap?.(this, item.revision);
         return;
       case 'failed':
         this.status = 'failed';
@@ -381,7 +392,9 @@ export class WatchSession {
     this.#cursor.advance(revision + 1);
     this.#heldAfter = revision;
     const idle = { fromMs: this.wantedSinceMs, toMs: this.#options.nowMs() };
-    if (idle.toMs - idle.fromMs >= LATE_START_MS) this.#leaveGap({ from: 0, to: revision, idle });
+    if (idle.toMs - idle.fromMs < LATE_START_MS) return;
+    this.#leaveGap({ from: 0, to: revision, idle });
+    this.#options.observeGap?.(this, revision);
   }
 
   /** Records the gap before the revision at which the stream continues. */
@@ -395,6 +408,7 @@ export class WatchSession {
     const from = Math.max(this.#cursor.position, this.#listedTo) + 1;
     this.#cursor.discardProgress();
     this.#cursor.advance(nextRevision);
+    if (this.#observedTo > 0 && gap.to > this.#observedTo) this.#options.observeGap?.(this, gap.to);
     // Another watch may still receive these revisions, so `hasObserved` must not include them.
     if (this.#observedTo > 0) this.#observedTo = Math.max(this.#observedTo, nextRevision - 1);
     if (from <= gap.to) this.#leaveGap({ ...gap, from });

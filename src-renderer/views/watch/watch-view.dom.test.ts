@@ -163,18 +163,44 @@ test("a key's menu starts its watch and its rule, and the header warns once that
   expect(textOf(await find('rules-unwatched'))).toBe('1 cannot notify without a running watch.');
 });
 
-test('submitting the form of a rule twice adds one rule', async () => {
-  const { rules } = new Bench().board();
+test("a key's menu says why it cannot notify, and adds no rule", async () => {
+  const { app, find } = renderView(
+    summary({ health: 'stopped' }),
+    {},
+    { key: '/flag', notify: '1' },
+  );
+  expect(textOf(await find('watch-say'))).not.toContain('rule');
+  expect(app.toasts.current).toMatchObject({
+    kind: 'failed',
+    text: `Cannot notify you of changes to /flag. ${watchMessages.en.clusterStopped}`,
+  });
+});
+
+test('a paused watch does not wait for its first event', async () => {
+  const { fake, find, click, watch } = renderView();
+  await watch('/a/');
+  fake.lastStream('watch.open').push(opened);
+  await click('watch-pause');
+  fake.lastStream('watch.open').push(events(11, 13));
+  expect(textOf(await find('watch-pane'))).toMatch(/Show 3 new events.*The list is paused/);
+});
+
+test('submitting the form of a rule twice adds one rule and its watch', async () => {
+  const board = new Bench().board();
+  const { rules } = board;
   const page = renderInApp(RulesDialog, {
     open: true,
     rules,
     isWatched: () => true,
+    refusal: null,
+    onwatch: (rule) => board.watchFor(rule),
     onclose: () => {},
   });
   await page.type('rule-prefix', '/config/');
   await page.click('rule-add');
   await page.click('rule-add');
   expect(rules.enabled).toMatchObject([{ prefix: utf8('/config/') }]);
+  expect(board.sessions.map((session) => session.target)).toEqual([target('/config/')]);
 });
 
 test('typing the title of a prefix watches that prefix', async () => {

@@ -23,10 +23,14 @@ interface Props {
   open: boolean;
   rules: NoticeRules;
   isWatched: (rule: NoticeRule) => boolean;
+  /** The reason that no watch can be started, or null. */
+  refusal: string | null;
+  /** Starts the watch that a rule needs. */
+  onwatch: (rule: NoticeRule) => void;
   onclose: () => void;
 }
 
-const { open, rules, isWatched, onclose }: Props = $props();
+const { open, rules, isWatched, refusal, onwatch, onclose }: Props = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(watchMessages);
@@ -71,6 +75,7 @@ function submit(event: SubmitEvent): void {
   if (rule === null) return;
   // The field keeps its text, because a second Enter in an empty one would add a rule for all keys.
   rules.add(rule);
+  onwatch(rule);
   if (permission === 'default') void requestPermission();
 }
 </script>
@@ -94,12 +99,20 @@ function submit(event: SubmitEvent): void {
           <Checkbox
             checked={running.isOn}
             label={w('ruleOn', { keys })}
-            onchange={(on) => rules.setOn(running.id, on)}
+            onchange={(on) => {
+              rules.setOn(running.id, on);
+              if (on) onwatch(running.rule);
+            }}
           />
           <div class="what">
             <p class="mono ell" title={keys}>{keys}</p>
             <p class="xs faint">{describeRule(running.rule)}</p>
-            {#if !isWatched(running.rule)}<p class="xs t-warn">{w('ruleUnwatched')}</p>{/if}
+            {#if running.isOn && !isWatched(running.rule)}
+              <p class="xs t-warn" data-testid="rule-unwatched">
+                {w('ruleUnwatched')}
+                {#if refusal !== null}{refusal}{:else}<button type="button" class="link" onclick={() => onwatch(running.rule)}>{w('ruleWatch')}</button>{/if}
+              </p>
+            {/if}
           </div>
           <p class="xs faint met">
             {w('ruleMet', { n: running.met })}

@@ -5,11 +5,11 @@ import {
   notify,
   requestNotifications,
 } from '#lib/notifications.ts';
-import type { Notice, Notifier, Permission } from './notice-rules.svelte.ts';
+import type { GapNotice, Notice, Notifier, Permission } from './notice-rules.svelte.ts';
 
 export interface NoticePresenter {
-  title(notice: Notice): string;
-  body(notice: Notice): Promise<string>;
+  title(notice: Notice | GapNotice): string;
+  body(notice: Notice | GapNotice): Promise<string>;
   showInWindow(text: NotificationText, onclick: () => void): void;
 }
 
@@ -19,13 +19,13 @@ export class DesktopNotifier implements Notifier {
   readonly #storageId: string;
   readonly #windowId = crypto.getRandomValues(new Uint8Array(8)).toHex();
   readonly #presenter: NoticePresenter;
-  readonly #onclick: (notice: Notice) => void;
+  readonly #onclick: (notice: Notice | GapNotice) => void;
 
   constructor(
     client: ContractClient,
     storageId: string,
     presenter: NoticePresenter,
-    onclick: (notice: Notice) => void,
+    onclick: (notice: Notice | GapNotice) => void,
   ) {
     this.#client = client;
     this.#storageId = storageId;
@@ -45,8 +45,10 @@ export class DesktopNotifier implements Notifier {
    * Shows the notice in this window, because the system may silently refuse a notification, and on the desktop unless
    * another window has reported its events.
    */
-  async show(notice: Notice): Promise<void> {
-    const { ruleId, firstRevision, revision: lastRevision } = notice;
+  async show(notice: Notice | GapNotice): Promise<void> {
+    const lastRevision = notice.revision;
+    const { ruleId, firstRevision } =
+      'isGap' in notice ? { ruleId: 'gap', firstRevision: lastRevision } : notice;
     const tag = `raftdeck-rule-${this.#storageId}-${ruleId}`;
     const body = await this.#presenter.body(notice);
     const text = { title: this.#presenter.title(notice), body, tag };

@@ -53,6 +53,13 @@ export interface Notice {
   sessionId?: number;
 }
 
+/** A watch that rules depend on may have missed events up to `revision`. */
+export interface GapNotice {
+  isGap: true;
+  revision: number;
+  sessionId: number;
+}
+
 export interface MatchedEvent {
   key: Uint8Array;
   revision: number;
@@ -70,7 +77,7 @@ export interface Notifier {
   permission(): Permission;
   /** Requests permission. Call it from a click handler, because browsers prompt only on a user gesture. */
   request(): Promise<Permission>;
-  show(notice: Notice): void;
+  show(notice: Notice | GapNotice): void;
 }
 
 /** A rule and its counters. */
@@ -168,6 +175,7 @@ export class NoticeRules {
   readonly #notifier: Notifier | undefined;
   /** The previous `list`, whose counters survive a change of the saved rules. */
   #running: readonly RunningRule[] = [];
+  #gapNotifiedMs = Number.NEGATIVE_INFINITY;
 
   constructor(saved: SavedRules, nowMs: () => number, notifier?: Notifier) {
     this.#saved = saved;
@@ -244,6 +252,13 @@ export class NoticeRules {
       }
       this.#notify(running);
     }
+  }
+
+  /** Notifies that the rules of a watch may have missed events. Several watches often have the same gap. */
+  observeGap(isFed: (rule: NoticeRule) => boolean, revision: number, sessionId: number): void {
+    if (!this.enabled.some(isFed) || this.#nowMs() - this.#gapNotifiedMs < COOLDOWN_MS) return;
+    this.#gapNotifiedMs = this.#nowMs();
+    this.#notifier?.show({ isGap: true, revision, sessionId });
   }
 
   get waiting(): WaitingNotice[] {

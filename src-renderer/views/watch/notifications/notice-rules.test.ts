@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { WatchItem } from '#contract/watch/watch.ts';
 import { memoryStorage } from '#lib/text-storage.ts';
 import { MAX_HELD_EVENTS } from '../hold.svelte.ts';
 import {
@@ -20,6 +21,7 @@ import {
 } from '../testing/bench.ts';
 import {
   COOLDOWN_MS,
+  type GapNotice,
   type Notice,
   type NoticeRule,
   NoticeRules,
@@ -29,9 +31,11 @@ import {
 class Desktop {
   leave: Permission = 'granted';
   shown: Notice[] = [];
+  gaps: GapNotice[] = [];
   permission = () => this.leave;
   request = async () => this.leave;
-  show = (notice: Notice) => void this.shown.push(notice);
+  show = (notice: Notice | GapNotice) =>
+    void ('isGap' in notice ? this.gaps.push(notice) : this.shown.push(notice));
 }
 
 function rule(prefix: string, change: Partial<NoticeRule> = {}): NoticeRule {
@@ -238,4 +242,71 @@ test('a replayed event notifies although a newer watch covers its key', () => {
   for (const stream of bench.opened) stream.push({ ...opened, revision: 20 });
   bench.send(events(11, 11));
   expect(desktop.shown).toMatchObject([{ key: 'k11' }]);
+});
+
+test('a rule restarts its stopped watch, and notifies only of the changes from then on', () => {
+  const flag = rule('k', { isKey: true });
+  const { bench, desktop, board } = boardWith(flag);
+  board.watchFor(flag);
+  bench.send(opened);
+  board.active?.stop();
+  expect([board.watchFor(flag), board.sessions.length]).toEqual([true, 1]);
+  bench.send(
+    { ...opened, revision: 11 },
+    batch(event(11, { name: 'k' }), event(12, { name: 'k' })),
+  );
+  expect(desktop.shown).toMatchObject([{ count: 1, revision: 12 }]);
+});
+
+test.each([
+  [target('/a/'), rule('/a/b/'), 1],
+  [target('/a/'), rule(''), 1],
+  [target('/a/', { only: 'delete' }), rule('/a/', { type: 'delete' }), 1],
+  [target('/a/', { only: 'delete' }), rule('/a/'), 2],
+  [target('/a/b/'), rule('/a/'), 2],
+  [target('/a', { scope: 'key' }), rule('/a'), 2],
+])('a rule starts a watch unless an open one has its events: %#', (open, one, count) => {
+  const { board } = boardWith(one);
+  board.start(open);
+  board.watchFor(one);
+  expect(board.sessions).toHaveLength(count);
+});
+
+test.each<[string, number, WatchItem[], number]>([
+  ['/a/', 8_000, [opened], 1],
+  ['/a/', 0, [opened, { kind: 'compacted', compactRevision: 20 }], 1],
+  ['/a/', 0, [opened, { kind: 'skipped', revision: 20 }], 1],
+  ['/a/', 300, [opened], 0],
+  ['/other/', 8_000, [opened], 0],
+])(
+  'a rule for %s, whose watch opens after %d ms with %j, notifies of %d gaps',
+  (prefix, ms, items, count) => {
+    const { bench, desktop, board } = boardWith(rule(prefix));
+    board.start(target('/a/'));
+    bench.nowMs += ms;
+    bench.send(...items);
+    expect(desktop.gaps).toHaveLength(count);
+  },
+);
+
+test('compacted revisions from before a watch began are no gap for a rule', () => {
+  const { bench, desktop, board } = boardWith(rule(''));
+  board.start(target('', { startRevision: 5 }));
+  bench.send(opened, { kind: 'compacted', compactRevision: 9 });
+  expect(desktop.gaps).toEqual([]);
+});
+
+test('an event counts once although the watch that received it first has lost its connection', () => {
+  const { bench, board } = boardWith(rule(''));
+  board.start(target(''));
+  board.start(target('k'));
+  const [first, second] = bench.opened;
+  first?.push(opened, completeBatch(event(11)), {
+    kind: 'reconnecting',
+    nextRevision: 12,
+    error: 'reset',
+  });
+  second?.push(opened, completeBatch(event(11), event(12)));
+  board.tick();
+  expect(board.rules.list[0]?.met).toBe(2);
 });

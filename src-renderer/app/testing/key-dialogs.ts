@@ -187,7 +187,7 @@ export const KEY_DIALOGS: readonly WriteDialogCase[] = [
     report: 'Reverting the changes in dev',
     submit(fake) {
       const filter = { prefix: key, isKey: false, onlyDeletions: false };
-      const target = { revision: 5, filter, verb: 'revert' } as const;
+      const target = { revision: 5, filter };
       const dialog = renderInApp(RevertDialog, { ...common, client: fake.client, cluster, target });
       preview(fake, 'history.revertCheck', { writes: 1, digest: '' });
       return submitted(dialog, 'revert-run');

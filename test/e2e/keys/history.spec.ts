@@ -66,7 +66,8 @@ test(
     await goTo(page, 'history');
     await expect(rows).toHaveText([/currency/, /eu-west\/.*at least 99 keys changed/s]);
     await rows.first().click();
-    await id('history-restore-folder').click();
+    await id('history-more').click();
+    await id('menu-revert-folder').click();
     await expect(id('compare-row')).toHaveText([/currency/]);
 
     await goTo(page, 'history');
@@ -90,7 +91,8 @@ test(
     await id('revert-close').click();
 
     await rows.filter({ has: id('history-run') }).click();
-    await id('history-restore-folder').click();
+    await id('history-more').click();
+    await id('menu-revert-folder').click();
     await id('compare-apply-right').click();
     await id('apply-run').click();
     await expect(id('bulk-outcome')).toContainText('1 key');
@@ -216,13 +218,13 @@ test(
     await expect(first).toHaveText(/config.*ttl.*30\s*→\s*90/s);
     await expect(id('revert-neighbours')).toContainText('archive/0');
     await first.getByRole('radio', { name: 'Overwrite' }).click();
-    await expect(id('revert-run')).toHaveText('Restore 9 keys');
+    await expect(id('revert-run')).toHaveText('Revert 9 keys');
     await first.getByRole('gridcell').first().click();
     await expect(id('revert-dialog').getByTestId('history-values')).toContainText('90');
     await expectAccessible(page, 'revert-dialog');
     await screenshots(page, 'history-changed-again');
     await id('revert-run').click();
-    await expect(id('bulk-outcome')).toContainText('9 keys restored');
+    await expect(id('bulk-outcome')).toContainText('9 keys reverted');
     await expect(id('revert-key')).toHaveText([/config/, /orders-db-0/]);
     await screenshots(page, 'history-changed-again-outcome');
     const stored = await client.local(folder);

@@ -143,7 +143,7 @@ test(
     await page.getByTestId('history-revert').click();
     await page.getByTestId('plan-leased').check();
     await page.getByTestId('revert-run').click();
-    await expect(page.getByTestId('bulk-outcome')).toContainText('1,200 keys restored');
+    await expect(page.getByTestId('bulk-outcome')).toContainText('1,200 keys reverted');
     expect(await stored()).toEqual(before);
   },
 );

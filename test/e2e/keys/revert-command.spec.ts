@@ -19,7 +19,7 @@ test(
     for (const row of [0, 2, 3]) await id('history-tick').nth(row).check();
     await id('history-revert').click();
     await id('revert-key').first().getByRole('radio', { name: 'Overwrite' }).click();
-    await expect(id('revert-run')).toHaveText('Restore 3 keys');
+    await expect(id('revert-run')).toHaveText('Revert 3 keys');
 
     await id('revert-code-show').click();
     await screenshots(page, 'revert-command');
@@ -27,7 +27,7 @@ test(
     const command = await copied(page);
     await page.keyboard.press('Escape');
     await id('revert-run').click();
-    await expect(id('bulk-outcome')).toContainText('3 keys restored');
+    await expect(id('bulk-outcome')).toContainText('3 keys reverted');
     const byDialog = await client.local('/');
     await id('revert-undo').click();
     await expect(id('revert-form')).toHaveAttribute('data-phase', 'undone');

@@ -23,7 +23,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyChange } from '#contract/history/history.ts';
 import { useAccess } from '#lib/access.svelte.ts';
-import { displayBytes } from '#lib/bytes.ts';
+import { displayBytes, displayShort } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatDateTime } from '#lib/format.ts';
 import { groupAt, groupByFolder } from '#lib/text/key-folders.ts';
@@ -41,7 +41,7 @@ import RevertButton from '../selection/RevertButton.svelte';
 import { useRefusal } from '../selection/refusal.ts';
 import ChangeActions from './ChangeActions.svelte';
 import ChangeValues from './ChangeValues.svelte';
-import FolderLine from './FolderLine.svelte';
+import { folderItem } from './folder-item.ts';
 import OperationStatus from './OperationStatus.svelte';
 
 interface Props {
@@ -137,7 +137,7 @@ function pick(at: number): void {
 
 function revertKey({ key, revision }: KeyChange): void {
   const filter = { prefix: new Uint8Array(key), isKey: true, onlyDeletions: false };
-  onrevert({ revision, filter, keys: [filter.prefix], verb: 'revert' });
+  onrevert({ revision, filter, keys: [filter.prefix] });
 }
 
 function browse(): void {
@@ -174,7 +174,22 @@ function menuItems(): MenuItem[] {
     icon: 'history',
     run: browse,
   };
-  return isInHistory ? [compareItem, browseItem] : [browseItem];
+  return isInHistory ? [...revertItems(), compareItem, browseItem] : [browseItem];
+}
+
+/** The ways back that are narrower or wider than the main button. */
+function revertItems(): MenuItem[] {
+  if (isTerminating || !can(cluster, 'write')) return [];
+  const items: MenuItem[] = [];
+  if (hasKeyList && change !== undefined && !cluster.readOnly && access.canWrite(change.key)) {
+    const label = w('revertKey', { key: displayShort(change.key, TITLE_CHARS) });
+    items.push({ id: 'revert-key', label, icon: 'key', run: () => revertKey(change) });
+  }
+  if (operation === null && folder !== null) {
+    const isReading = isNet === true && exact.error === undefined;
+    items.push(folderItem(app, cluster, { folder, revision: before, isReading }));
+  }
+  return items;
 }
 </script>
 
@@ -216,9 +231,6 @@ function menuItems(): MenuItem[] {
     {#if revision >= oldest}<MoreButton label={w('more')} items={menuItems} testid="history-more" />{/if}
   {/snippet}
   <div class="entry">
-    {#if operation === null && isInHistory && folder !== null && !isTerminating && can(cluster, 'write')}
-      <FolderLine {cluster} {folder} revision={before} disabled={isNet === true && exact.error === undefined} />
-    {/if}
     {#if exact.error !== undefined && isInHistory}<Notice tone="warn">{w('inexact', { error: errorText(exact.error) })}</Notice>{/if}
     <div class="parts">
       {#if operation !== null || hasKeyList}
@@ -245,9 +257,6 @@ function menuItems(): MenuItem[] {
             <h3><KeyName shown={displayBytes(change.key)} wrap /></h3>
             <div class="line">
               <ChangeActions {client} {cluster} {change} {operation} values={values.value} {isInHistory} hasExport={hasActions} size="sm" />
-              {#if isInHistory && !isTerminating && can(cluster, 'write') && !cluster.readOnly && access.canWrite(change.key)}
-                <Button size="sm" testid="history-revert-key" onclick={() => revertKey(change)}>{w('revertKey')}</Button>
-              {/if}
             </div>
           {/if}
           {#if operation === null && can(cluster, 'clients')}

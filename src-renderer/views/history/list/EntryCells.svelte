@@ -50,7 +50,7 @@ const [deletion, ...others] = $derived(
 );
 const otherKeys = $derived(listOthers(label));
 const tooltip = $derived(
-  row.run && entry?.folder
+  row.run && !row.run.key && entry?.folder
     ? displayBytes(entry.folder)
     : `${label.title} ${[label.key, ...label.others].join(', ')}`,
 );
@@ -78,7 +78,9 @@ const tooltip = $derived(
 </span>
 <span role="gridcell">
   {#if otherKeys !== ''}
-    <bdi class="mono ell others" dir="ltr">+ <ExactText isKey shown={otherKeys} /></bdi>
+    <span class="ell others"><span class="faint">{w('and')}</span> <bdi class="mono" dir="ltr"><ExactText isKey shown={otherKeys} /></bdi></span>
+  {:else if row.run?.key}
+    <span class="faint nowrap repeats">{w('repeatsLast', { n: row.run.entries.length })}</span>
   {/if}
   {#if state !== 'done'}
     <span class="med" class:t-warn={state === 'interrupted' || state === 'unreadable'}>{operationText(state)}</span>
@@ -129,6 +131,9 @@ const tooltip = $derived(
     flex: 1 1 0;
     min-width: 0;
     max-width: max-content;
+  }
+  .repeats {
+    flex: none;
   }
   .verb {
     flex: none;

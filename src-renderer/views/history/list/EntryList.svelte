@@ -99,7 +99,9 @@ $effect(() => {
 });
 $effect(() => {
   if (model.isStarting) return;
-  const wanted = rows.slice(range.from, range.to).filter(({ run }) => run === undefined);
+  const wanted = rows
+    .slice(range.from, range.to)
+    .flatMap((row) => (row.run?.key ? row.members?.[0] : !row.run && row) || []);
   untrack(() => model.summarise(wanted));
 });
 $effect(() => {

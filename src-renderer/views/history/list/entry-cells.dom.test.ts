@@ -85,6 +85,6 @@ test('a failover names its keys and their lease, and claims no expiry without ev
   });
   await until(() => view.querySelector('[data-testid=row-lease]'));
   expect(view.textContent.replace(/\s+/g, ' ')).toMatch(
-    /\/db\/leader \+ members\/pg1 2 keys deleted all had lease 0*7a26 ended/,
+    /\/db\/leader and members\/pg1 2 keys deleted all had lease 0*7a26 ended/,
   );
 });

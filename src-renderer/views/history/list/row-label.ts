@@ -34,7 +34,7 @@ export function labelOf(
   words: readonly string[] = [],
 ): RowLabel {
   const { entry, operation } = row;
-  const rows = row.members?.slice(0, 1 + MAX_OTHER_KEYS) ?? [row];
+  const rows = row.members?.slice(0, row.run?.key ? 1 : 1 + MAX_OTHER_KEYS) ?? [row];
   const keys = rows.flatMap((one) => one.entry?.changes.map(({ key }) => key) ?? []);
   const counts = keys.map((key) => wordSpans(displayBytes(key), words, 0).length);
   const found = keys[counts.indexOf(Math.max(...counts))];

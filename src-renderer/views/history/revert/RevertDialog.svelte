@@ -58,19 +58,14 @@ const places = $derived.by(() => {
 });
 const title = $derived.by(() => {
   if ('operation' in target) return w(`${undoVerb}Title`);
-  const { verb, revision, selection: { length: n } = [revision] } = target;
-  return w(n > 1 ? `${verb}ManyTitle` : `${verb}Title`, { revision, n });
+  const { revision, selection: { length: n } = [revision] } = target;
+  return w(n > 1 ? 'revertManyTitle' : 'revertTitle', { revision, n });
 });
 const runLabel = $derived.by(() => {
-  if ('verb' in target && target.verb === 'revert')
-    return w(check?.deletes ? 'runRevertDeleting' : 'runRevert', {
-      n: count,
-      deletes: check?.deletes ?? 0,
-    });
-  if (!check?.deletes) return w('runRestore', { n: count });
-  return check.writes === 0
-    ? w('runDelete', { n: count })
-    : w('runBoth', { restores: check.writes, deletes: check.deletes });
+  // Each step of an undone move restores one key and deletes another.
+  const moves = run.writesPerKey > 1 ? (check?.writes ?? 0) : 0;
+  const deletes = (check?.deletes ?? 0) + moves;
+  return w(deletes > 0 ? 'runRevertDeleting' : 'runRevert', { n: count + moves, deletes });
 });
 const progressText = $derived.by(() => {
   // An undo checks for later deletions before its first transaction.
@@ -100,7 +95,7 @@ const command = $derived.by(() => {
   {commandTarget}
   {command}
   {places}
-  verb={'operation' in target ? undoVerb : target.verb}
+  verb={'operation' in target ? undoVerb : 'revert'}
   onclose={() => onclose(run.progress?.id ?? null)}
 >
   {#if 'omission' in target && target.omission}<p class="t-warn" data-testid="revert-omission">{target.omission}</p>{/if}

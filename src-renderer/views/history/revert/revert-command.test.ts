@@ -14,7 +14,6 @@ function commandOf(
 ): string | null | undefined {
   const selection = revisions.map((revision) => ({ revision, keys: [] }));
   const target = {
-    verb: 'revert',
     revision: revisions[0] ?? 0,
     filter: FILTER,
     selection,

@@ -1,6 +1,7 @@
 import { flushSync } from 'svelte';
 import { expect, test } from 'vitest';
 import type { RevertCheck, RevertedKey } from '#contract/history/history.ts';
+import type { KeyOperation } from '#contract/keys/operations.ts';
 import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import { renderInApp, until } from '#testing/app.ts';
 import { FakeClient, summary } from '#testing/fake-client.ts';
@@ -10,7 +11,7 @@ import RevertDialog from './RevertDialog.svelte';
 
 test('shows "Reading" until the first transaction is written', async () => {
   const fake = new FakeClient();
-  const target = { revision: 5, filter: filterOf(queryOf({})), verb: 'revert' as const };
+  const target = { revision: 5, filter: filterOf(queryOf({})) };
   const props = { client: fake.client, cluster: summary(), target, onclose: () => {} };
   const dialog = renderInApp(RevertDialog, props);
   const preview = fake.lastStream('history.revertCheck');
@@ -46,7 +47,6 @@ function previewed(
   const target = {
     revision: 5,
     filter: filterOf(queryOf({})),
-    verb: 'restore' as const,
     hidingCount,
   };
   const props = { client: fake.client, cluster: summary(), target, onclose: () => {} };
@@ -66,7 +66,7 @@ test('overwrites a key that has changed again as it was previewed, and marks the
   await until(() => dialog.view.querySelector('[role=radio]') !== null, 'the choice');
   dialog.view.querySelectorAll<HTMLElement>('[role=radio]')[1]?.click();
   flushSync();
-  expect((await dialog.find('revert-run')).textContent).toContain('Restore 1 key');
+  expect((await dialog.find('revert-run')).textContent).toContain('Revert 1 key');
   await dialog.click('revert-run');
   const run = fake.lastStream('history.revert');
   expect(run.input).toMatchObject({ checkedAt: 9, rules: { except: [bytesOf('/pg/config')] } });
@@ -106,5 +106,23 @@ test('writes nothing until the user accepts that earlier changes are not listed'
 test('warns if later deletions were not checked, and still offers the revert', async () => {
   const { dialog } = previewed({ total: 2, writes: 2, unchecked: 2 });
   expect((await dialog.find('plan-unchecked')).textContent).toContain('2 keys were deleted again');
-  expect((await dialog.find('revert-run')).textContent).toContain('Restore 2 keys');
+  expect((await dialog.find('revert-run')).textContent).toContain('Revert 2 keys');
+});
+
+test('the undo of a rename counts the key that it deletes', async () => {
+  const fake = new FakeClient();
+  fake.answer(
+    'keys.undoCheck',
+    () => ({ ...NO_COUNTS, total: 1, writes: 1, sample: [], isDone: true }) as never,
+  );
+  const operation = { id: 'b1', kind: 'move', writesPerKey: 2 } as KeyOperation;
+  const target = { operation, title: 'Move /a to /b' };
+  const dialog = renderInApp(RevertDialog, {
+    client: fake.client,
+    cluster: summary(),
+    target,
+    onclose: () => {},
+  });
+  const button = await dialog.find('revert-run');
+  await until(() => button.textContent.includes('Revert 2 keys (delete 1)'), 'the counts');
 });

@@ -17,8 +17,6 @@ export interface RevisionTarget {
   /** The newest revision. */
   revision: number;
   filter: HistoryFilter;
-  /** The verb of the button that opened the dialog. */
-  verb: 'revert' | 'restore';
   /** Set instead of `selection` to revert only these keys of the revision. */
   keys?: HistoryFilter['prefix'][];
   /** Newest first. */

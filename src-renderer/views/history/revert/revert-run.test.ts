@@ -10,7 +10,6 @@ function previewUpTo(checked: number) {
   const run = new RevertRun(fake.client, 'c1', {
     revision: 2,
     filter: filterOf(queryOf({})),
-    verb: 'revert',
   });
   const counts = { ...NO_COUNTS, writes: checked };
   const progress = { scanned: checked, total: 400, isDone: checked === 400 };

@@ -3,6 +3,7 @@
 import { getAbortSignal, untrack } from 'svelte';
 import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
+import MoreButton from '#components/controls/MoreButton.svelte';
 import KeyName from '#components/KeyName.svelte';
 import DetailTitle from '#components/lists/DetailTitle.svelte';
 import Notice from '#components/Notice.svelte';
@@ -13,7 +14,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import ChangeValues from '../detail/ChangeValues.svelte';
-import FolderLine from '../detail/FolderLine.svelte';
+import { folderItem } from '../detail/folder-item.ts';
 import { bytesOf } from '../folders.ts';
 import ChangeCounts from '../list/ChangeCounts.svelte';
 import { revisionOf } from '../list/rows.ts';
@@ -42,7 +43,7 @@ const w = useMessages(historyMessages);
 let attempts = $state(0);
 
 const { client, clusterId, compactedAt } = $derived(folded.model);
-const folder = $derived(displayBytes(bytesOf(run.folder)));
+const name = $derived(displayBytes(run.key ?? bytesOf(run.folder)));
 const completed = new Latest(async () => {
   void attempts;
   const signal = getAbortSignal();
@@ -51,13 +52,21 @@ const completed = new Latest(async () => {
 });
 const isReading = $derived(completed.value === undefined && completed.error === undefined);
 const before = $derived(row.spans[0]?.after ?? 0);
-const isCut = $derived(isCutByCompaction(run.entries, compactedAt));
+const isCut = $derived(!run.key && isCutByCompaction(run.entries, compactedAt));
+/** The first change shows where a script began, and the last what a busy key has now. */
+const example = $derived(isReading ? undefined : run.entries.at(run.key ? 0 : -1));
 // These stay equal when the list is read again, so the values are requested once.
-const firstKey = $derived(isReading ? undefined : run.entries.at(-1)?.changes[0]?.key);
+const key = $derived(example?.changes[0]?.key);
+const revision = $derived(example?.revision ?? 0);
 const values = new Latest(
-  async () =>
-    firstKey && client.call('history.values', { clusterId, key: firstKey, revision: before + 1 }),
+  async () => key && client.call('history.values', { clusterId, key, revision }),
 );
+
+function menuItems() {
+  return [
+    folderItem(app, cluster, { folder: name, revision: Math.max(before, compactedAt), isReading }),
+  ];
+}
 
 function choose(): void {
   folded.setExpanded(row.id, true);
@@ -65,14 +74,15 @@ function choose(): void {
 }
 </script>
 
-<Drawer label={folder} width="100%" testid="history-detail" {onclose}>
+<Drawer label={name} width="100%" testid="history-detail" {onclose}>
   {#snippet header()}
     <DetailTitle>
-      <KeyName shown={folder} wrap />
-      {#snippet meta()}<ChangeCounts {row} /> · {w('runSpan', { first: before + 1, last: revisionOf(row) })}{/snippet}
+      <KeyName shown={name} wrap />
+      {#snippet meta()}{#if run.key}{w('repeats', { n: run.entries.length })}{:else}<ChangeCounts {row} />{/if} · {w('runSpan', { first: before + 1, last: revisionOf(row) })}{/snippet}
     </DetailTitle>
     <Button testid="history-expand" onclick={choose}>{w('choose')}</Button>
     {#if selection.isEmpty}<SelectionActions {folded} {cluster} rows={row.members ?? []} {isReading} {onrevert} />{/if}
+    {#if !run.key && compactedAt < revisionOf(row)}<MoreButton label={w('more')} items={menuItems} testid="history-more" />{/if}
   {/snippet}
   <div class="run">
     {#if isCut}
@@ -83,16 +93,13 @@ function choose(): void {
     {:else if !isReading && row.isMinimum}
       <Notice tone="warn" testid="history-run-unknown">{w('runUnknown')}</Notice>
     {/if}
-    {#if compactedAt < revisionOf(row)}
-      <FolderLine {cluster} {folder} revision={Math.max(before, compactedAt)} disabled={isReading} />
-    {/if}
     {#if completed.error !== undefined}
       <ReadFailure text={w('runFailed', { error: errorText(completed.error) })} onretry={() => attempts++} />
-    {:else if firstKey === undefined}
+    {:else if key === undefined}
       <p class="sm dim" role="status">{w('runReading')}</p>
-    {:else if before >= compactedAt}
-      <p data-testid="history-run-first"><span class="dim nowrap">{w('runFirst')}</span><KeyName shown={displayBytes(firstKey)} /></p>
-      <ChangeValues {client} {clusterId} key={firstKey} values={values.value} error={values.error} />
+    {:else if revision > compactedAt}
+      <p data-testid="history-run-first"><span class="dim nowrap">{w(run.key ? 'runLast' : 'runFirst')}</span><KeyName shown={displayBytes(key)} /></p>
+      <ChangeValues {client} {clusterId} {key} values={values.value} error={values.error} />
     {/if}
   </div>
 </Drawer>

@@ -6,7 +6,7 @@ import { bytesOf, type FolderScope } from '../folders.ts';
 import type { HistoryModel } from '../history-model.svelte.ts';
 import { type HistoryRow, revisionOf, serverEntries } from '../list/rows.ts';
 import { isCutByCompaction, reachOf } from './pace.ts';
-import { findRuns, type Run } from './runs.ts';
+import { findRepeats, findRuns, type Run } from './runs.ts';
 
 /** Net changes are read again at least this far before a run, because they are most thorough in a short span. */
 const MIN_REREAD_REVISIONS = 1_000;
@@ -49,7 +49,13 @@ export class FoldedRows {
     const deletesObject = ({ counts, changes }: HistoryEntry) =>
       counts.deleted > 0 && touchedPrefix(store, { keys: changes.map(({ key }) => key) }) !== null;
     const entries = serverEntries(this.model.rows).filter((entry) => !deletesObject(entry));
-    return findRuns(entries, this.scope);
+    const runs = findRuns(entries, this.scope);
+    if (this.model.filter.isKey) return runs;
+    const taken = new Set(runs.flatMap((run) => run.entries));
+    const free = this.model.rows.map(({ entry, operation }) =>
+      entry && !operation && !taken.has(entry) ? entry : null,
+    );
+    return [...runs, ...findRepeats(free)];
   });
 
   readonly rows: FoldedRow[] = $derived.by(() => {
@@ -64,8 +70,10 @@ export class FoldedRows {
       if (run.entries[0] !== row.entry) return [];
       const members = run.entries.flatMap((entry) => rowOf.get(entry) ?? []);
       const folded = this.#rowOf(run);
-      const isExpanded =
-        this.#expanded.has(folded.id) || members.some(({ id }) => id === this.#selectedId());
+      // A run that has grown has another ID than when it was expanded.
+      const isExpanded = members.some(
+        ({ id }) => this.#expanded.has(`${id}-run`) || id === this.#selectedId(),
+      );
       const nested = isExpanded ? members.map((one) => ({ ...one, isNested: true as const })) : [];
       return [{ ...folded, members, isExpanded }, ...nested];
     });
@@ -73,7 +81,9 @@ export class FoldedRows {
 
   setExpanded(id: string, isExpanded: boolean): void {
     if (isExpanded) this.#expanded.add(id);
-    else this.#expanded.delete(id);
+    else
+      for (const one of this.rows.find((row) => row.id === id)?.members ?? [])
+        this.#expanded.delete(`${one.id}-run`);
   }
 
   /** Returns the folded row that has a revision among its changes. */
@@ -83,7 +93,7 @@ export class FoldedRows {
 
   /** Extends the list until it has all changes of the run with this revision, or can grow no further. */
   async complete(revision: number, signal: AbortSignal): Promise<void> {
-    for (let run = this.rowWith(revision)?.run; run && !signal.aborted;) {
+    for (let run = this.rowWith(revision)?.run; run && !run.key && !signal.aborted;) {
       if (this.#mayContinue(run)) {
         if (!(await this.model.readFurther())) return;
       } else if (this.#needsReread(run)) {
@@ -118,20 +128,25 @@ export class FoldedRows {
   #rowOf(run: Run): FoldedRow {
     const { entries, kind, folder } = run;
     const last = entries[0] as HistoryEntry;
+    const row = {
+      id: `${last.revision}-run`,
+      operation: null,
+      spans: [{ after: beforeOf(entries), upTo: last.revision }],
+      run,
+    };
+    // A busy key has no first change to find, so its row stands only for the listed ones.
+    if (run.key) return { ...row, entry: last };
     const count = entries.reduce((sum, entry) => sum + keyCount(entry), 0);
     const counts = { created: 0, changed: 0, deleted: 0, [kind]: count };
     const { log, compactedAt } = this.model;
     return {
-      id: `${last.revision}-run`,
+      ...row,
       entry: { ...last, counts, folder: bytesOf(folder), summary: null },
-      operation: null,
-      spans: [{ after: beforeOf(entries), upTo: last.revision }],
       isMinimum:
         !log?.shown?.isConfirmed ||
         this.#mayContinue(run) ||
         this.#needsReread(run) ||
         isCutByCompaction(entries, compactedAt),
-      run,
     };
   }
 }

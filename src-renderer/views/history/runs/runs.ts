@@ -10,12 +10,15 @@ import {
   PACE_FACTOR,
 } from '#common/changes/run-rules.ts';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
+import { equalBytes } from '#lib/bytes.ts';
 import { type FolderScope, foldersOfEntry, nameOf } from '../folders.ts';
 import { kindOf } from '../list/rows.ts';
 import { largestOf, splitAtChangeOfPace, splitAtLooseEnds, usualOf } from './pace.ts';
 
 /** A key that is listed this often belongs to no run, and does not interrupt one. */
 export const BUSY_KEY_ENTRIES = 8;
+/** This many consecutive changes of one key share a row. Two are often a mistake and its correction. */
+const MIN_REPEATS = 3;
 /** A change with this many times the usual number of keys is an event of its own. */
 const SIZE_FACTOR = 8;
 /**
@@ -31,6 +34,8 @@ export interface Run {
   folder: string;
   /** Newest first. */
   entries: HistoryEntry[];
+  /** Set if all entries change this one key. */
+  key?: Uint8Array;
 }
 
 /** The entries are newest first. */
@@ -62,6 +67,23 @@ export function findRuns(entries: readonly HistoryEntry[], scope: FolderScope): 
       (run) => run.entries.filter(isBeat).length <= run.entries.length / 2,
     );
   });
+}
+
+/** Finds the consecutive changes of one key. A creation or a deletion keeps its own row, and null ends a run. */
+export function findRepeats(entries: readonly (HistoryEntry | null)[]): Run[] {
+  const runs: Run[] = [];
+  let run: Run | undefined;
+  for (const entry of entries) {
+    const isSingle = entry && !entry.isNet && keyCount(entry) === 1 && entry.counts.changed === 1;
+    const key = isSingle ? entry.changes[0]?.key : undefined;
+    if (!entry || key === undefined) run = undefined;
+    else if (run?.key !== undefined && equalBytes(run.key, key)) run.entries.push(entry);
+    else {
+      run = { kind: 'changed', folder: '', entries: [entry], key };
+      runs.push(run);
+    }
+  }
+  return runs.filter(({ entries }) => entries.length >= MIN_REPEATS);
 }
 
 function withoutLarge(chain: readonly HistoryEntry[]): HistoryEntry[] {

@@ -9,7 +9,7 @@ import { historyMessages } from '../messages.ts';
 import type { RevertTarget } from '../revert/revert-run.svelte.ts';
 import type { FoldedRows } from '../runs/folded-rows.svelte.ts';
 import { useRefusal } from './refusal.ts';
-import { targetOf, verbOf } from './selected-changes.ts';
+import { targetOf } from './selected-changes.ts';
 
 interface Props {
   folded: FoldedRows;
@@ -47,5 +47,5 @@ const refusal = $derived(isCompacted ? w('compacted') : refusalFor(rows, 'some')
   disabled={refusal !== null || isReading}
   title={refusal ?? undefined}
   testid="history-revert"
-  onclick={() => onrevert({ ...targetOf(folded, rows), omission })}>{w(verbOf(rows))}</Button
+  onclick={() => onrevert({ ...targetOf(folded, rows), omission })}>{w('revert')}</Button
 >

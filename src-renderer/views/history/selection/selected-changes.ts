@@ -3,17 +3,13 @@
 import type { ContractClient } from '#api/client.ts';
 import { keyCount } from '#common/changes/run-rules.ts';
 import type { HistoryFilter, SelectedRevision } from '#contract/history/history.ts';
-import { type HistoryRow, kindOf } from '../list/rows.ts';
+import type { HistoryRow } from '../list/rows.ts';
 import type { RevisionTarget } from '../revert/revert-run.svelte.ts';
 import type { FoldedRows } from '../runs/folded-rows.svelte.ts';
 import { isCutByCompaction, reachOf } from '../runs/pace.ts';
 
 /** As many keys as an export takes. */
 const MAX_EXPORTED_KEYS = 100_000;
-
-export function verbOf(rows: readonly HistoryRow[]): RevisionTarget['verb'] {
-  return rows.every((row) => kindOf(row) === 'deleted') ? 'restore' : 'revert';
-}
 
 export function targetOf(
   { model }: Pick<FoldedRows, 'model'>,
@@ -36,7 +32,6 @@ export function targetOf(
     revision: selection[0]?.revision ?? 0,
     filter: model.filter,
     selection,
-    verb: verbOf(rows),
     isNet:
       isSeveral &&
       (rows.some(({ entry }) => entry?.isNet) || start < (model.log?.net?.upTo ?? start)),

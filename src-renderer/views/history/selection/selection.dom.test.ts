@@ -117,13 +117,46 @@ test('a folded row reverts its own changes, and names the unselected ones next t
   );
   await page.clickAt('history-entry', 0);
   expect(await page.revert()).toEqual(range(18, 47));
-  expect((await page.find('revert-dialog')).textContent).toContain('Restore the keys that 30');
+  expect((await page.find('revert-dialog')).textContent).toContain('Revert 30 revisions');
   const change = { key: bytesOf('/routes/40'), kind: 'deleted', revision: 48 } as const;
   const neighbours = [{ side: 'after', change, count: 5 } as const];
   page.fake.lastCall('history.otherKeys').resolve({ count: 0, isComplete: true, neighbours });
   expect((await page.find('revert-neighbours')).textContent).toMatch(
     /After.*Deleted.*routes\/40.*and at least 4 more/s,
   );
+});
+
+test('consecutive changes of one key share a row, which reverts exactly those', async () => {
+  const beats = (length: number): Step[] => Array.from({ length }, () => ['changed', '/tso']);
+  const page = open([
+    ['created', '/tso'],
+    ...beats(2),
+    ['changed', '/a'],
+    ...beats(40),
+    ['deleted', '/tso'],
+  ]);
+  await page.clickAt('history-entry', 1);
+  expect(
+    page.allOf('history-entry').map(({ textContent }) => textContent.replace(/\s+/g, ' ')),
+  ).toEqual(
+    [
+      'Deleted /tso 46',
+      '/tso 40 changes, the last: 45',
+      '/a 5',
+      '/tso 4',
+      '/tso 3',
+      'Created /tso 2',
+    ].map((text) => expect.stringContaining(text)),
+  );
+  expect(await page.revert()).toEqual(range(6, 45));
+});
+
+test('the history of one key is not folded', async () => {
+  const page = open(
+    Array.from({ length: 5 }, () => ['changed', '/tso']),
+    { params: { key: '/tso' } },
+  );
+  await until(() => page.allOf('history-entry').length === 5, 'a row for each change');
 });
 
 test('the list continues before the restored changes if it could not read them all', async () => {

@@ -1,0 +1,23 @@
+import type { MenuItem } from '#components/overlays/Menu.svelte';
+import { can } from '#contract/clusters/capabilities.ts';
+import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import type { AppContext } from '#lib/context.ts';
+import { historyMessages } from '../messages.ts';
+import { compareParams, queryOf } from '../query.ts';
+
+/** Returns the secondary recovery, which takes an entire folder back to one revision in Compare. */
+export function folderItem(
+  app: AppContext,
+  cluster: ClusterSummary,
+  { folder, revision, isReading }: { folder: string; revision: number; isReading: boolean },
+): MenuItem {
+  const w = app.i18n.messages(historyMessages);
+  return {
+    id: 'revert-folder',
+    label: can(cluster, 'write') ? w('revertFolder', { folder }) : w('compareSince'),
+    icon: 'tree',
+    refusal: isReading ? w('reading') : null,
+    run: () =>
+      app.navigate('compare', compareParams(queryOf({ prefix: folder }), cluster.id, revision)),
+  };
+}

@@ -54,9 +54,14 @@ test.each([
   expect(groupByFolder(keys)).toEqual([]);
 });
 
-test('a key that is named like a folder is not below its heading', () => {
-  const groups = groupByFolder(['/app/', ...inFolder('/app/', 'a b c')]);
-  expect(groups).toEqual([{ folder: '/app/', from: 1, to: 4, count: null }]);
+test('a key that ends with the separator is listed whole under the heading of its own folder', () => {
+  const keys = inFolder('/apisix/', 'consumers/ consumers/web routes/ routes/1 routes/2');
+  const groups = groupByFolder(keys);
+  expect(groups).toEqual([
+    { folder: '/apisix/consumers/', from: 0, to: 2, count: 2 },
+    { folder: '/apisix/routes/', from: 2, to: 5, count: 3 },
+  ]);
+  expect(measureNames(keys, groups)).toEqual([18, 3, 15, 1, 1]);
 });
 
 test('takes another separator', () => {

@@ -3,7 +3,7 @@ import { cellsOf } from './key-width.ts';
 
 /** The rows below one heading. `to` is exclusive. */
 export interface FolderGroup {
-  /** Ends with the separator. Every row of the group is longer than this. */
+  /** Ends with the separator. Every row of the group starts with this. */
   folder: string;
   from: number;
   to: number;
@@ -82,14 +82,15 @@ export function measureNames(
 ): number[] {
   const names = [...keys];
   for (const { folder, from, to } of groups) {
-    for (let row = from; row < to; row++) names[row] = keys[row]?.slice(folder.length) ?? '';
+    // The key that is named like the folder is shown whole.
+    for (let row = from; row < to; row++) names[row] = keys[row]?.slice(folder.length) || folder;
   }
   return names.map(cellsOf);
 }
 
-/** Returns the length of the deepest folder that contains both keys. A key is not inside the folder of its own name. */
+/** Returns the length of the deepest folder that contains both keys. A key that ends with the separator is in its own folder. */
 function sharedFolder(a: string, b: string, separator: string): number {
-  const limit = Math.min(a.length, b.length) - 1;
+  const limit = Math.min(a.length, b.length);
   let length = 0;
   while (length < limit && a[length] === b[length]) length++;
   const at = length < separator.length ? -1 : a.lastIndexOf(separator, length - separator.length);

@@ -240,7 +240,7 @@ test.each([
 
 test('omits the complete folders of a prefix, but never the entire key', () => {
   expect(omittedLength('/registry/pods/a', '/registry/po')).toBe(10);
-  expect(omittedLength('/registry/pods/', '/registry/pods/')).toBe(10);
+  expect(omittedLength('/registry/pods/', '/registry/pods/')).toBe(0);
   expect(omittedLength('app.db.host', 'app.db.')).toBe(7);
   expect(omittedLength('/other/a', '/registry/')).toBe(0);
   expect(omittedLength('/a', '')).toBe(0);

@@ -95,7 +95,8 @@ export function foldersOf(key: string): Span[] {
  * a key without slashes, any punctuation can end a folder, because the user can choose the separator.
  */
 export function omittedLength(key: string, prefix: string): number {
-  if (!key.startsWith(prefix)) return 0;
+  // Without its folder, the key that is named like that folder would look like a subfolder.
+  if (!key.startsWith(prefix) || (key === prefix && key.endsWith('/'))) return 0;
   const isFolder = !key.includes('/') && /[^\p{L}\p{N}]$/u.test(prefix);
   if (isFolder && prefix.length < key.length) return prefix.length;
   return lastSegmentStart(key.slice(0, prefix.length + 1), separatorOf(key));

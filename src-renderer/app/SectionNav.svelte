@@ -1,4 +1,5 @@
 <script lang="ts">
+import type { Snippet } from 'svelte';
 import { MediaQuery } from 'svelte/reactivity';
 import { quotaUse } from '#common/storage/quota-warning.ts';
 import Icon from '#components/Icon.svelte';
@@ -13,7 +14,8 @@ import type { AppState } from './app-state.svelte.ts';
 import { groupSections, viewOf } from './sections.ts';
 import { viewEntry, viewLabel } from './view-registry.ts';
 
-const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
+const { app, cluster, temporary }: { app: AppState; cluster: ClusterSummary; temporary: Snippet } =
+  $props();
 const t = useT();
 const id = $props.id();
 
@@ -94,7 +96,8 @@ function count(section: string): string {
     {#each clusterSections as section (section)}{@render link(section)}{/each}
   </ul>
 {/if}
-<ul class="bottom">
+{@render temporary()}
+<ul>
   {#each groupSections(cluster, 'bottom') as section (section)}{@render link(section)}{/each}
 </ul>
 
@@ -104,10 +107,6 @@ function count(section: string): string {
     font-size: var(--text-xs);
     line-height: var(--lh-xs);
     color: var(--fg-3);
-  }
-  .bottom {
-    margin-top: auto;
-    padding-top: var(--s-2);
   }
   @media (min-width: 801px) {
     .nested {

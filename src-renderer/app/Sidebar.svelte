@@ -13,7 +13,8 @@ const t = useT();
 <div class="sidebar">
   <ClusterList {app} />
   <nav class="nav" aria-label={t('app.sections')}>
-    {#if app.cluster !== null}<SectionNav {app} cluster={app.cluster} />{/if}
+    {#snippet temporary()}<ClusterList {app} temporary />{/snippet}
+    {#if app.cluster !== null}<SectionNav {app} cluster={app.cluster} {temporary} />{:else}{@render temporary()}{/if}
     <button
       type="button"
       class="sidebar-item"

@@ -120,7 +120,7 @@ $effect(() => {
       {/if}
     </div>
     {#if latencyMs !== null}
-      <span class="latency num" title={t('app.latency')} data-testid="cluster-latency">{formatLatency(latencyMs)}</span>
+      <span class="latency num" title={t('app.latency')} data-testid="cluster-latency">{t('app.latencyShort', { time: formatLatency(latencyMs) })}</span>
     {/if}
     {#if !isStale}{#key cluster.id}<FaultsIndicator {app} {cluster} />{/key}{/if}
   {/if}
@@ -247,7 +247,7 @@ $effect(() => {
   /* The minimum width keeps the status in place while the number changes. */
   .latency {
     flex: none;
-    min-width: 3.25em;
+    min-width: 7.5em;
     font-size: var(--text-sm);
     color: var(--fg-3);
     white-space: nowrap;

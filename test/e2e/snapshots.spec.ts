@@ -60,6 +60,9 @@ test('a dropped archive opens frozen and read-only, and can be closed', async ({
   }
   expect(await stumbles(page)).toEqual([]);
   await screenshots(page, 'snapshot');
+  await page.getByTestId('snapshot-copy').click();
+  await expect(page.getByRole('dialog')).toContainText('Copy to another cluster');
+  await page.keyboard.press('Escape');
   await goTo(page, 'keys');
   await expect(page.getByTestId('keys-view')).toContainText('checkout-timeouts');
   await goTo(page, 'overview');

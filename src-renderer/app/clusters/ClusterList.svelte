@@ -13,18 +13,19 @@ import { clusterTone, kindText, statusDetails } from '#lib/health.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ClusterGroupHeading from './ClusterGroupHeading.svelte';
 import ClusterMenu from './ClusterMenu.svelte';
-import { clusterGroups } from './cluster-groups.ts';
+import { clusterGroups, isTemporary } from './cluster-groups.ts';
 import { splitName } from './cluster-name.ts';
 import { FoldedGroups } from './folded-groups.ts';
 import { guardMessages } from './guard-messages.ts';
 
-const { app }: { app: AppState } = $props();
+const { app, temporary = false }: { app: AppState; temporary?: boolean } = $props();
 const t = useT();
 const guardText = useMessages(guardMessages);
 
 const currentId = $derived(app.cluster?.id ?? null);
-const groups = $derived(clusterGroups(app.clusters.list));
-const groupNames = $derived(groups.flatMap(({ name }) => name ?? []));
+const listed = $derived(app.clusters.list.filter((cluster) => isTemporary(cluster) === temporary));
+const groups = $derived(clusterGroups(listed));
+const groupNames = $derived([...new Set(app.clusters.list.flatMap(({ group }) => group ?? []))]);
 const folded = untrack(() => new FoldedGroups(app.workspace.shared));
 const names = $derived(app.clusters.list.map(({ name }) => name));
 /** The states are unknown while the main process is disconnected. */
@@ -64,7 +65,7 @@ $effect(() => {
   if (menuCluster === null) menu = null;
 });
 
-const count = $derived(app.clusters.list.length);
+const count = $derived(listed.length);
 
 /** Scrolls to the open cluster if it was selected elsewhere, such as in the palette, or an import has moved it. */
 function reveal(entry: HTMLElement): void {
@@ -110,17 +111,7 @@ function reveal(entry: HTMLElement): void {
   </li>
 {/snippet}
 
-<nav class="cluster-list" aria-label={t('app.clusters')}>
-  <div class="head">
-    <span class="ell">{t('app.clusters')}</span>
-    <IconButton
-      icon="plus"
-      size="sm"
-      label={t('app.addCluster')}
-      testid="add-cluster"
-      onclick={() => app.router.navigate({ kind: 'add' })}
-    />
-  </div>
+{#snippet list()}
   <ul>
     {#each groups as { name, clusters }, index (name ?? index)}
       {@const isFolded = name !== null && folded.has(name)}
@@ -134,7 +125,30 @@ function reveal(entry: HTMLElement): void {
       {/each}
     {/each}
   </ul>
-</nav>
+{/snippet}
+
+{#if temporary}
+  <div class="temporary">
+    {#if count > 0}
+      <p class="head ell wide-only">{t('app.temporaryClusters')}</p>
+      {@render list()}
+    {/if}
+  </div>
+{:else}
+  <nav class="cluster-list" aria-label={t('app.clusters')}>
+    <div class="head">
+      <span class="ell">{t('app.clusters')}</span>
+      <IconButton
+        icon="plus"
+        size="sm"
+        label={t('app.addCluster')}
+        testid="add-cluster"
+        onclick={() => app.router.navigate({ kind: 'add' })}
+      />
+    </div>
+    {@render list()}
+  </nav>
+{/if}
 {#if menu !== null && menuCluster !== null}
   {#key menu}<ClusterMenu {app} cluster={menuCluster} open anchor={menu.anchor} onclose={() => (menu = null)} />{/key}
 {/if}
@@ -145,6 +159,19 @@ function reveal(entry: HTMLElement): void {
     flex-direction: column;
     /* The heading and one cluster. */
     min-height: 68px;
+  }
+  /* Its size never depends on its entries. It keeps space for the heading and one cluster, and takes what is left. */
+  .temporary {
+    display: flex;
+    flex: 1 0 68px;
+    flex-direction: column;
+    margin-inline: calc(-1 * var(--s-2));
+    contain: size;
+  }
+  @media (max-height: 600px) {
+    .temporary:not(:has(ul)) {
+      flex-basis: 0;
+    }
   }
   .head {
     display: flex;

@@ -6,6 +6,11 @@ export interface ClusterGroup {
   clusters: readonly ClusterSummary[];
 }
 
+/** Temporary clusters come and go while the user works, so the sidebar lists them apart, below the sections. */
+export function isTemporary({ kind, throwAway }: ClusterSummary): boolean {
+  return kind === 'test' || throwAway;
+}
+
 /**
  * Groups the clusters for the sidebar, keeping their order within each group. The named groups precede the ungrouped
  * connections, which may be many and cannot be folded.
@@ -33,8 +38,9 @@ export function movedOrder(
   by: 1 | -1,
 ): string[] | null {
   const ids = list.map((cluster) => cluster.id);
-  const group = clusterGroups(list).find(({ clusters }) =>
-    clusters.some((c) => c.id === clusterId),
+  const isApart = list.some((cluster) => cluster.id === clusterId && isTemporary(cluster));
+  const group = clusterGroups(list.filter((cluster) => isTemporary(cluster) === isApart)).find(
+    ({ clusters }) => clusters.some((c) => c.id === clusterId),
   );
   const neighbours = group?.clusters.map((cluster) => cluster.id) ?? [];
   const neighbour = neighbours[neighbours.indexOf(clusterId) + by];

@@ -125,8 +125,8 @@ function topOf(y: number): number {
         {#if limit}<path class="limit" d="M0 {Math.round(topOf(limit.value)) + 0.5}H{width}" />{/if}
         {#each series.toReversed() as line}
           {@const color = line.isMuted ? 'muted' : line === series[0] ? 'first' : 'second'}
-          <path class="line {color}" d={linePath(line.points, domain, width, height)} />
-          <path class="line {color} dot" d={linePath(lonePoints(line.points), domain, width, height)} />
+          <path class="line {color}" style:stroke={line.color} d={linePath(line.points, domain, width, height)} />
+          <path class="line {color} dot" style:stroke={line.color} d={linePath(lonePoints(line.points), domain, width, height)} />
         {/each}
         {#if ahead}
           <g class="forecast" class:warn={forecast?.tone !== 'plain'} data-testid="plot-forecast">
@@ -241,7 +241,7 @@ function topOf(y: number): number {
   }
   .muted {
     stroke: var(--plot-2);
-    stroke-width: 0.75;
+    stroke-width: 1;
   }
   .muted.dot {
     stroke-width: 2.5;

@@ -31,10 +31,15 @@ const index = $derived(wantedX === null ? stops.length - 1 : nearestIndex(stops,
 const x = $derived(stops[index] ?? domain.toX);
 const time = $derived(formatWhen(x, domain.toX));
 const readings = $derived(
-  series.map(({ name, points }) => {
+  series.map(({ name, color, points }) => {
     const { y = null, note } = pointAt(points, x, tolerance) ?? {};
-    if (y === null) return { name, text: w('gap'), share: null };
-    return { name, text: note ? `${formatY(y)} · ${note}` : formatY(y), share: y / domain.maxY };
+    if (y === null) return { name, color, text: w('gap'), share: null };
+    return {
+      name,
+      color,
+      text: note ? `${formatY(y)} · ${note}` : formatY(y),
+      share: y / domain.maxY,
+    };
   }),
 );
 const valueText = $derived.by(() => {
@@ -80,9 +85,9 @@ function onkeydown(event: KeyboardEvent): void {
     {@const left = `${shareOf(x, domain) * 100}%`}
     {@const highest = Math.max(0, ...readings.map(({ share }) => share ?? 0))}
     <i class="rule" style:left></i>
-    {#each readings.toReversed() as { name, share }}
+    {#each readings.toReversed() as { name, color, share }}
       {#if share !== null}
-        <i class="dot" class:first={name === series[0]?.name} style:left style:bottom="{share * 100}%"></i>
+        <i class="dot" class:first={name === series[0]?.name} style:background={color} style:left style:bottom="{share * 100}%"></i>
       {/if}
     {/each}
     <!-- Shifting the tip by its own position keeps it within the plot's width. -->

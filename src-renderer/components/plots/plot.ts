@@ -15,6 +15,8 @@ export interface PlotSeries {
   points: readonly PlotPoint[];
   /** A muted line is thinner, so that many of them can serve as a background. */
   isMuted?: boolean;
+  /** A CSS colour, in place of the slate of the first line and the grey of the others. */
+  color?: string;
 }
 
 /** The ranges that a plot shows. The y axis always starts at zero. */

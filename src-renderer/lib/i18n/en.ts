@@ -51,10 +51,12 @@ export const en = {
 
   'app.name': 'Raftdeck',
   'app.clusters': 'Clusters',
+  'app.temporaryClusters': 'Temporary clusters',
   'app.groupSize': { one: '{n} cluster', other: '{n} clusters' },
   'app.groupProblems': { one: '{n} with a problem', other: '{n} with problems' },
   'app.sections': 'Sections',
   'app.status': 'Cluster status',
+  'app.latencyShort': 'Latency {time}',
   'app.latency': 'Response time of the slowest member',
   'app.sidebarWidth': 'Width of the sidebar',
   'app.jump': 'Search keys, actions, clusters',

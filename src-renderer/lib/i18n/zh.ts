@@ -49,10 +49,12 @@ export const zh: Translation<typeof en> = {
 
   'app.name': 'Raftdeck',
   'app.clusters': '集群',
+  'app.temporaryClusters': '临时集群',
   'app.groupSize': { one: '{n} 个集群', other: '{n} 个集群' },
   'app.groupProblems': { one: '{n} 个有问题', other: '{n} 个有问题' },
   'app.sections': '导航',
   'app.status': '集群状态',
+  'app.latencyShort': '延迟 {time}',
   'app.latency': '最慢成员的响应时间',
   'app.sidebarWidth': '侧边栏宽度',
   'app.jump': '搜索键、操作、集群',

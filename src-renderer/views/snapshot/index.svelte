@@ -60,6 +60,7 @@ const info = $derived(cluster.snapshot);
             <Button variant="primary" testid="snapshot-gone" onclick={() => app.navigate('compare', {})}>
               {w('gone')}
             </Button>
+            <Button testid="snapshot-copy" onclick={() => app.navigate('compare', { copy: '1', prefix: '' })}>{w('copy')}</Button>
             <Button onclick={() => app.navigate('keys')}>{w('browse')}</Button>
             <Button onclick={() => app.navigate('storage')}>{w('usage')}</Button>
           </div>

@@ -113,7 +113,7 @@ const zh: ExperimentMessages = {
   'who.a': 'A',
   'who.b': 'B',
   'who.writer': '写入者',
-  'who.stream': 'watch',
+  'who.stream': '监听',
   'who.late': '后开',
   'who.observer': '观察者',
 };

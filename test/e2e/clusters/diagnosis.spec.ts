@@ -127,6 +127,17 @@ test('reports and plots a slow disk without showing quorum recovery steps', {
     node,
   );
   await expect(page.getByTestId('quorum-help')).toHaveCount(0);
+  const colors = (shown: Locator, property: 'color' | 'stroke') =>
+    shown.evaluateAll((all, name) => all.map((one) => getComputedStyle(one)[name]), property);
+  for (const colorScheme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme });
+    await expect(page.locator('html')).toHaveAttribute('data-theme', colorScheme);
+    const legend = new Set(await colors(page.getByTestId('plots-members').locator('i'), 'color'));
+    expect(legend.size).toBe(3);
+    const lines = page.getByTestId('plot-walSyncMs').locator('.line');
+    expect(new Set(await colors(lines, 'stroke'))).toEqual(legend);
+  }
+  await expect(page.getByTestId('cluster-latency')).toHaveText(/^Latency \d/);
   await screenshots(page, 'overview-slow-disk');
 });
 

@@ -35,9 +35,13 @@ test(
     const watch = `fetch(process.env.ETCD_ENDPOINTS + '/v3/watch', {
     method: 'POST', body: JSON.stringify({ create_request: { key: btoa('/watched') } }) }).then((r) => r.text())`;
     const flags = ['--data-dir', dataDir, '--', process.execPath, '-e', watch];
+    const top = async () => (await page.getByTestId('nav-keys').boundingBox())?.y;
+    const topBefore = await top();
     const run = spawn(process.execPath, [join(ROOT, 'bin', 'raftdeck'), 'run', ...flags]);
     const entry = page.getByTestId(/^sidebar-test_/);
     try {
+      await entry.waitFor();
+      expect(await top()).toBe(topBefore);
       await entry.click();
       await healthy(page);
       await expect(page.getByTestId('cluster-menu')).toContainText('test, 1 node');

@@ -6,7 +6,7 @@ import { points } from '#components/plots/samples.ts';
 import type { MemberSeries } from '#contract/diagnosis/diagnosis.ts';
 import { useMessages } from '#lib/context.ts';
 import { plotsMessages } from './messages.ts';
-import { latestOf, type PlottedMetric } from './metrics.ts';
+import { latestOf, memberColor, type PlottedMetric } from './metrics.ts';
 
 interface Props {
   metric: PlottedMetric;
@@ -26,6 +26,7 @@ const lines = $derived(
   [...own, ...others].map((one) => ({
     name: one.member,
     points: points(one.points, (point) => point[id]),
+    color: memberColor(series.indexOf(one)),
     isMuted: one.member !== highlighted,
   })),
 );

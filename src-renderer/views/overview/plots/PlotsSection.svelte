@@ -11,7 +11,7 @@ import { shortNames } from '../short-names.ts';
 import MetricPlot from './MetricPlot.svelte';
 import type { MemberMetrics } from './member-metrics.svelte.ts';
 import { plotsMessages } from './messages.ts';
-import { memberToHighlight, metricsOf } from './metrics.ts';
+import { memberColor, memberToHighlight, metricsOf } from './metrics.ts';
 
 interface Props {
   overview: ClusterOverview;
@@ -42,9 +42,9 @@ const note = $derived(hasMetrics && failure === null ? '' : w('unavailable'));
   {#snippet actions()}
     {#if members.length > 1}
       <div class="legend" role="group" aria-label={w('highlight')} data-testid="plots-members">
-        {#each members as member (member)}
+        {#each members as member, index (member)}
           <Button variant="quiet" size="sm" pressed={member === highlighted} title={member} label={member} onclick={() => (chosen.member = member)}>
-            <i class="key" class:own={member === highlighted}></i>{labels.get(member)}
+            <i class="key" style:color={memberColor(index)}></i>{labels.get(member)}
           </Button>
         {/each}
       </div>
@@ -86,10 +86,7 @@ const note = $derived(hasMetrics && failure === null ? '' : w('unavailable'));
   }
   .key {
     width: 12px;
-    border-top: 1px solid var(--plot-2);
-  }
-  .key.own {
-    border-top: 2px solid var(--plot-1);
+    border-top: 3px solid;
   }
   .why {
     display: flex;

@@ -59,3 +59,11 @@ export function memberToHighlight(overview: ClusterOverview, members: readonly s
   const candidates = [...overview.diagnosis.findings.map(({ member }) => member), overview.leader];
   return candidates.find((name) => name !== null && members.includes(name)) ?? members[0] ?? '';
 }
+
+/** The number of `--member-N` tokens. etcd recommends at most seven members. */
+const MEMBER_COLORS = 7;
+
+/** Returns the CSS colour of the member at an index of the legend. */
+export function memberColor(index: number): string {
+  return `var(--member-${index % MEMBER_COLORS})`;
+}

@@ -72,7 +72,7 @@ function parts({ text, partner }: DiffRow): MarkedLine {
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls takes the focus for its keys) -->
 <div
-  class="diff mono"
+  class="diff fill-scroll mono"
   class:inline={isInline}
   role="region"
   tabindex={isInline ? -1 : 0}
@@ -100,9 +100,6 @@ function parts({ text, partner }: DiffRow): MarkedLine {
 
 <style>
   .diff {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
     padding: var(--s-2) 0;
     font-size: var(--text-sm);
     line-height: 20px;

@@ -16,7 +16,7 @@ const { title, text, testid, children }: Props = $props();
 <div class="empty" data-testid={testid}>
   <h2>{title}</h2>
   {#if text}<p>{text}</p>{/if}
-  {#if children}<div class="next">{@render children()}</div>{/if}
+  {#if children}<div class="next hstack">{@render children()}</div>{/if}
 </div>
 
 <style>
@@ -35,10 +35,7 @@ const { title, text, testid, children }: Props = $props();
     color: var(--fg-2);
   }
   .next {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
-    gap: var(--s-2);
     margin-top: var(--s-3);
   }
   .next > :global(*) {

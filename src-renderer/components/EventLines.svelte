@@ -43,7 +43,7 @@ const columns: Columns<EventLine> = [
   <p class="none">{none}</p>
 {:else}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (a scrolling region has to take the focus) -->
-  <div class="scroll" role="log" aria-label={label} tabindex="0" data-testid={testid} {@attach scroll.attach}>
+  <div class="scroll fill-scroll" role="log" aria-label={label} tabindex="0" data-testid={testid} {@attach scroll.attach}>
     <Table
       {label}
       {columns}
@@ -56,11 +56,6 @@ const columns: Columns<EventLine> = [
 {/if}
 
 <style>
-  .scroll {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
-  }
   .scroll:focus-visible {
     outline-offset: -2px;
   }

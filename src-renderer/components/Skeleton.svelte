@@ -27,7 +27,7 @@ onMount(() => {
 {#if visible}
   <div class="skeleton" role="status" aria-label={label ?? t('common.loading')}>
     {#each { length: rows }, row (row)}
-      <div class="row">
+      <div class="row hstack">
         {#each columns as width, column (column)}
           <i style:width></i>
         {/each}
@@ -38,8 +38,6 @@ onMount(() => {
 
 <style>
   .row {
-    display: flex;
-    align-items: center;
     justify-content: space-between;
     gap: var(--s-4);
     height: var(--h-row);

@@ -148,7 +148,7 @@ function connect(event: SubmitEvent): void {
       <h2 id="add-snapshot">{ws('title')}</h2>
       <p class="about">{ws('about')}</p>
     </div>
-    <div class="snapshot">
+    <div class="snapshot hstack">
       <Button icon="file" haspopup="dialog" testid="add-snapshot" onclick={() => app.openSnapshot()}>
         {t('snapshot.open')}
       </Button>
@@ -214,8 +214,6 @@ function connect(event: SubmitEvent): void {
     padding-top: 18px;
   }
   .snapshot {
-    display: flex;
-    align-items: center;
     align-self: start;
     gap: var(--s-3);
   }

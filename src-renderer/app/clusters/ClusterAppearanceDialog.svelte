@@ -99,7 +99,7 @@ async function submit(): Promise<void> {
     testid="look-group"
   />
   {#if groups.length > 0}
-    <p class="groups">
+    <p class="groups hstack">
       <span class="xs faint">{w('groupPick')}</span>
       {#each groups as one}
         <Button
@@ -111,7 +111,7 @@ async function submit(): Promise<void> {
     </p>
   {/if}
   {#if moves.some(({ order }) => order !== null)}
-    <p class="groups">
+    <p class="groups hstack">
       <span class="xs faint">{w('place')}</span>
       {#each moves as { by, order } (by)}
         <Button
@@ -187,9 +187,7 @@ async function submit(): Promise<void> {
     --mark: var(--mark-grey);
   }
   .groups {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: var(--s-1);
   }
 </style>

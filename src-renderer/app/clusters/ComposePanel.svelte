@@ -24,7 +24,7 @@ const w = useMessages(clientHostMessages);
 const { clientHost } = $derived(cluster);
 </script>
 
-<div class="compose">
+<div class="vstack">
   {#if clientHost === undefined}
     <p class="sm dim" data-testid="compose-loopback">{w('loopbackOnly')}</p>
     {#if !can(cluster, 'processes')}<p class="sm dim">{w('testOption')}</p>{/if}
@@ -41,11 +41,3 @@ const { clientHost } = $derived(cluster);
     <div><Button size="sm" testid="compose-change" onclick={onchange}>{w('change')}</Button></div>
   {/if}
 </div>
-
-<style>
-  .compose {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s-2);
-  }
-</style>

@@ -47,7 +47,7 @@ async function importFile(): Promise<void> {
 }
 </script>
 
-<div class="transfer">
+<div class="transfer hstack">
   <input
     bind:this={input}
     type="file"
@@ -78,10 +78,7 @@ async function importFile(): Promise<void> {
 
 <style>
   .transfer {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
-    gap: var(--s-2);
     margin-top: var(--s-4);
   }
 </style>

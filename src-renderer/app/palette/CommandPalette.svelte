@@ -145,7 +145,7 @@ const groupNames = {
 >
   {#if open}
     <div class="box">
-      <div class="query">
+      <div class="query hstack">
         <Icon name="search" size={16} />
         <input
           bind:this={input}
@@ -166,7 +166,7 @@ const groupNames = {
         />
         <kbd class="kbd">Esc</kbd>
       </div>
-      <div class="results" id="{id}-results" role="listbox" aria-label={t('palette.results')}>
+      <div class="results fill-scroll" id="{id}-results" role="listbox" aria-label={t('palette.results')}>
         {#each results as result, index (result.item.id)}
           {#if result.item.group !== results[index - 1]?.item.group}
             <div class="group" role="presentation">{t(groupNames[result.item.group])}</div>
@@ -174,7 +174,7 @@ const groupNames = {
           <!-- svelte-ignore a11y_click_events_have_key_events (the field above takes the keys) -->
           <div
             id="{id}-{index}"
-            class="item"
+            class="item hstack"
             class:on={index === at}
             role="option"
             tabindex="-1"
@@ -242,9 +242,6 @@ const groupNames = {
     max-height: min(560px, 70vh);
   }
   .query {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     flex: none;
     height: 44px;
     padding: 0 var(--s-4);
@@ -262,9 +259,6 @@ const groupNames = {
     font-size: var(--text-md);
   }
   .results {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
     padding-bottom: var(--s-2);
   }
   .group {
@@ -275,8 +269,6 @@ const groupNames = {
   }
   .item {
     position: relative;
-    display: flex;
-    align-items: center;
     gap: 10px;
     height: 32px;
     padding: 0 var(--s-4);

@@ -57,7 +57,7 @@ function close(): void {
       currentTarget.value = '';
     }}
   />
-  <div class="place">
+  <div class="place vstack">
     {#if opening === null}
       <div class="choose">
         <span data-autofocus>
@@ -99,10 +99,7 @@ function close(): void {
 
 <style>
   .place {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
     align-content: center;
-    gap: var(--s-2);
     min-height: 112px;
     padding: var(--s-4);
     border: 1px dashed var(--line-3);

@@ -23,7 +23,7 @@ const via = $derived(code?.includes('etcdctl ') ? tunnel() : undefined);
 </script>
 
 {#if code === null}
-  <div class="none">
+  <div class="none hstack">
     <span>{t('common.notInShell', { shell: SHELL_NAMES[app.shell] })}</span>
     <ShellMenu {command} />
   </div>
@@ -36,9 +36,6 @@ const via = $derived(code?.includes('etcdctl ') ? tunnel() : undefined);
 
 <style>
   .none {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     font-size: var(--text-sm);
     color: var(--fg-3);
   }

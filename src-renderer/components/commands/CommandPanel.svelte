@@ -36,8 +36,8 @@ const typescript = $derived(choice?.typescript ?? null);
 const hasCommand = $derived(SHELLS.some((shell) => command?.(shell) != null));
 </script>
 
-<div class="panel">
-  <div class="head">
+<div class="panel vstack">
+  <div class="head hstack">
     <span class="sm dim grow">{title}</span>
     {#if choices.length > 1}
       <Segments
@@ -69,18 +69,12 @@ const hasCommand = $derived(SHELLS.some((shell) => command?.(shell) != null));
 
 <style>
   .panel {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s-2);
     padding: var(--s-1);
     text-align: left;
     white-space: normal;
   }
   .head {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
-    gap: var(--s-2);
   }
   .head span {
     min-width: fit-content;

@@ -47,7 +47,7 @@ function onkeydown(event: KeyboardEvent): void {
       >{tab.label}{#if tab.count}<span class="n">{tab.count}</span>{/if}</button>
     {/each}
   </div>
-  {#if end}<div class="end">{@render end()}</div>{/if}
+  {#if end}<div class="end hstack">{@render end()}</div>{/if}
 </div>
 
 <style>
@@ -92,8 +92,6 @@ function onkeydown(event: KeyboardEvent): void {
     font-weight: var(--weight-regular);
   }
   .end {
-    display: flex;
-    align-items: center;
     gap: var(--s-3);
     min-height: 32px;
     margin-left: auto;

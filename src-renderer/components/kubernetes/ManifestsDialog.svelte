@@ -131,7 +131,7 @@ function save(): void {
 
 <Dialog open title={w('title')} intro={w('intro')} width="720px" testid="manifests-dialog" {onclose}>
   {#if isPast && can(cluster, 'live')}<HistoryDeadline {client} {cluster} />{/if}
-  <div class="stack">
+  <div class="stack vstack">
     {@render children?.()}
     {#if isExpensive(run.error)}<ReplayPrompt error={run.error} onconfirm={() => (mayReplay = true)} />{/if}
     <p class={run.error === null ? 'med' : 't-danger'} role="status" data-testid="manifests-result">
@@ -204,9 +204,6 @@ function save(): void {
 
 <style>
   .stack {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s-2);
     white-space: normal;
   }
   .options {

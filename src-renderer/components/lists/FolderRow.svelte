@@ -26,7 +26,7 @@ function openMenu(event: MouseEvent): void {
 </script>
 
 <!-- svelte-ignore a11y_no_static_element_interactions (the keyboard reaches the same actions in the palette) -->
-<div class="folder" title={folder} data-testid="folder-row" oncontextmenu={onmenu && openMenu}>
+<div class="folder hstack" title={folder} data-testid="folder-row" oncontextmenu={onmenu && openMenu}>
   <KeyName shown={folder} {marks} />
   {@render children?.()}
   {#if count !== null}<span class="count sm faint num nowrap" data-testid="folder-row-count">{typeof count === 'number' ? formatInteger(count) : count}</span>{/if}
@@ -35,8 +35,6 @@ function openMenu(event: MouseEvent): void {
 <style>
   .folder {
     --key-folder: var(--fg-2);
-    display: flex;
-    align-items: center;
     gap: 6px;
     height: 100%;
     min-height: var(--h-row);

@@ -17,7 +17,7 @@ const w = useMessages(hideMessages);
 </script>
 
 {#if hidden.length > 0}
-  <div class="hidden-list sm" data-testid={testid}>
+  <div class="hidden-list hstack sm" data-testid={testid}>
     <span class="faint">{w('hiddenLabel')}</span>
     {#each hidden as one (one)}
       {@const label = w('showAgain', { name: one.label })}
@@ -28,11 +28,8 @@ const w = useMessages(hideMessages);
 
 <style>
   .hidden-list {
-    display: flex;
     flex: none;
     flex-wrap: wrap;
-    align-items: center;
-    gap: var(--s-2);
     max-height: 25%;
     overflow: hidden auto;
     padding: var(--s-1) var(--gutter);

@@ -36,7 +36,7 @@ $effect(() => {
 </script>
 
 <div class="split" style:grid-template-rows={isOpen ? `calc(${split.share} * (100% + var(--h-open-toast))) minmax(0, 1fr)` : undefined}>
-  <div class="rows" bind:clientHeight={rowsPx} {@attach attach}>{@render children()}</div>
+  <div class="rows fill-column" bind:clientHeight={rowsPx} {@attach attach}>{@render children()}</div>
   {#if isOpen}
     <Divider
       orientation="horizontal"
@@ -59,10 +59,6 @@ $effect(() => {
     min-height: 0;
   }
   .rows {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
     container: stream-list / inline-size;
   }
   .split > :global(.drawer) {

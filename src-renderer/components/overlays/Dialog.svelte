@@ -137,7 +137,7 @@ function onmousedown(event: MouseEvent): void {
     <header>
       <div class="top">
         <h2 id="{id}-title">{title}</h2>
-        {#if subject}<div class="subject" id="{id}-subject">{@render subject()}</div>{/if}
+        {#if subject}<div class="subject hstack" id="{id}-subject">{@render subject()}</div>{/if}
       </div>
       {#if intro}<p id="{id}-intro">{intro}</p>{/if}
     </header>
@@ -179,8 +179,6 @@ function onmousedown(event: MouseEvent): void {
     gap: var(--s-4);
   }
   .subject {
-    display: flex;
-    align-items: center;
     gap: var(--s-1);
     min-width: 0;
   }

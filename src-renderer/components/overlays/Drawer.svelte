@@ -29,21 +29,17 @@ function onkeydown(event: KeyboardEvent): void {
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions (Esc from any control inside closes it) -->
-<aside class="drawer" aria-label={label} style:width data-testid={testid} data-state={state} {onkeydown}>
+<aside class="drawer fill-column" aria-label={label} style:width data-testid={testid} data-state={state} {onkeydown}>
   <header>
-    <div class="title">{@render header()}</div>
+    <div class="title hstack">{@render header()}</div>
     <IconButton icon="close" label={t('common.close')} onclick={onclose} />
   </header>
-  <div class="body">{@render children()}</div>
+  <div class="fill-scroll">{@render children()}</div>
 </aside>
 
 <style>
   .drawer {
-    display: flex;
-    flex-direction: column;
     flex: none;
-    min-width: 0;
-    min-height: 0;
     border-left: 1px solid var(--line-1);
     background: var(--bg-0);
   }
@@ -56,15 +52,7 @@ function onkeydown(event: KeyboardEvent): void {
     padding: 0 var(--s-3) 0 var(--gutter);
   }
   .title {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     flex: 1;
     min-width: 0;
-  }
-  .body {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
   }
 </style>

@@ -81,7 +81,7 @@ function onsubmit(event: SubmitEvent): void {
     <input type="submit" hidden />
   </form>
   {#snippet footer()}
-    {#if aside}<div class="aside grow">{@render aside()}</div>{/if}
+    {#if aside}<div class="hstack grow">{@render aside()}</div>{/if}
     <span data-autofocus={isConfirmation ? '' : undefined}><CancelButton running={busy} onclose={dialog.onclose} /></span>
     <Button
       variant={danger ? 'dangerFill' : 'primary'}
@@ -99,10 +99,5 @@ function onsubmit(event: SubmitEvent): void {
     display: flex;
     flex-direction: column;
     gap: var(--s-3);
-  }
-  .aside {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
   }
 </style>

@@ -80,7 +80,7 @@ $effect(() =>
   {#if toast}
     {@const isExpanded = expandedId === toast.id}
     {#key toast.id}
-      <div class="toast" data-testid="toast" data-toast-id={toast.id} data-kind={toast.kind}>
+      <div class="toast hstack" data-testid="toast" data-toast-id={toast.id} data-kind={toast.kind}>
         <span class={['mark', TONES[toast.kind]]}>
           <Icon name={toast.kind === 'done' ? 'check' : 'alert'} size={14} />
         </span>
@@ -118,9 +118,6 @@ $effect(() =>
   .toast {
     min-height: var(--h-toast);
     box-shadow: inset 0 1px var(--line-1);
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     padding: 0 var(--s-2) 0 var(--gutter);
     background: var(--ok-soft);
     font-size: var(--text-sm);

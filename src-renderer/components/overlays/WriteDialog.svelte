@@ -29,7 +29,7 @@ const target = $derived(cluster === undefined ? app.cluster : cluster);
 <Dialog {...dialog}>
   {#snippet subject()}
     {#if target !== null}
-      <span class="cluster" title={w('target', { name: target.name })} data-testid="dialog-cluster">
+      <span class="cluster hstack" title={w('target', { name: target.name })} data-testid="dialog-cluster">
         {#if target.color === null}
           <Icon name="server" size={12} />
         {:else}
@@ -49,8 +49,6 @@ const target = $derived(cluster === undefined ? app.cluster : cluster);
 
 <style>
   .cluster {
-    display: flex;
-    align-items: center;
     gap: 6px;
     min-width: 0;
     height: 22px;

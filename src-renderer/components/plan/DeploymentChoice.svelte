@@ -24,7 +24,7 @@ function choose(value: DeploymentId | ''): void {
 }
 </script>
 
-<div class="choice">
+<div class="choice hstack">
   <span class="dim" aria-hidden="true">{w('deployment')}</span>
   <Select
     bind:value={() => deployment ?? '', choose}
@@ -43,9 +43,7 @@ function choose(value: DeploymentId | ''): void {
 
 <style>
   .choice {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: var(--s-1) var(--s-2);
     margin-bottom: var(--s-2);
     font-size: var(--text-sm);

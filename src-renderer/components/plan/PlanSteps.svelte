@@ -69,7 +69,7 @@ function unfoldAround({ parts }: PlanItem, { open }: HTMLDetailsElement): void {
   {#if command && buttons.length === 0}
     <CommandLine {command} label={w('copyCommand', { n: index + 1 })} testid="step-command" />
   {/if}
-  <div class="buttons">
+  <div class="buttons hstack">
     {#each buttons as { id, label, isBusy, refusal, run } (id)}
       <Button
         size="sm"
@@ -199,9 +199,7 @@ function unfoldAround({ parts }: PlanItem, { open }: HTMLDetailsElement): void {
     margin-top: 2px;
   }
   .buttons {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: var(--s-1) var(--s-2);
     margin-block: -3px;
   }

@@ -17,7 +17,7 @@ const { bytes, totalBytes, node } = $derived(snapshot);
 <div data-testid="storage-snapshot" data-state={snapshot.outcome}>
   {#if snapshot.isRunning}
     <!-- Outside the live region below, which would announce every progress update. -->
-    <div class="progress">
+    <div class="progress hstack">
       <Meter value={totalBytes === 0 ? 0 : bytes / totalBytes} label={w('copies')} tone="plot" width="200px" />
       <span class="dim">
         {totalBytes === 0
@@ -44,8 +44,6 @@ const { bytes, totalBytes, node } = $derived(snapshot);
 
 <style>
   .progress {
-    display: flex;
-    align-items: center;
     gap: var(--s-3);
   }
 </style>

@@ -65,9 +65,9 @@ const isSensitive = $derived(
 );
 </script>
 
-<div class="value-diff" class:inline={isInline}>
+<div class="value-diff fill-column" class:inline={isInline}>
   {#if hasCounts || isSensitive}
-    <p class="counts sm">
+    <p class="counts hstack sm">
       {#if hasCounts && diff.value !== undefined && !diff.value.sides.some((side) => side.isCredential)}
         <span class="added">+{diff.value.added}</span>
         <span class="t-danger">−{diff.value.removed}</span>
@@ -87,18 +87,12 @@ const isSensitive = $derived(
 
 <style>
   .value-diff {
-    display: flex;
-    flex-direction: column;
     flex: 1;
-    min-width: 0;
-    min-height: 0;
   }
   .inline {
     flex: none;
   }
   .counts {
-    display: flex;
-    align-items: center;
     gap: var(--s-3);
     flex: none;
     height: 32px;

@@ -35,7 +35,7 @@ const text = $derived(shown.value?.lines.join('\n') ?? '');
 </script>
 
 {#if reveal.isOn || isHidden() || shown.value?.isSensitive}
-  <p class="secret sm dim">
+  <p class="secret hstack sm dim">
     <span>{reveal.isOn ? '' : w(isHidden() ? 'valuesHidden' : 'masked')}</span>
     <RevealButton isRevealed={reveal.isOn} onchange={(isOn) => (reveal.isOn = isOn)} />
   </p>
@@ -60,10 +60,7 @@ const text = $derived(shown.value?.lines.join('\n') ?? '');
 
 <style>
   .secret {
-    display: flex;
-    align-items: center;
     justify-content: space-between;
-    gap: var(--s-2);
   }
   .secret,
   .say {

@@ -45,7 +45,7 @@ function rate(perSecond: number): string {
 </script>
 
 <nav aria-label={w('clientsLabel')}>
-  <div class="list" {@attach scroll.attach}>
+  <div class="fill-scroll" {@attach scroll.attach}>
     <button type="button" aria-current={selected === undefined} data-testid="clients-all" onclick={() => onselect(undefined)}>
       {w('allClients')}
     </button>
@@ -70,11 +70,6 @@ function rate(perSecond: number): string {
     flex-direction: column;
     min-height: 0;
     border-right: 1px solid var(--line-1);
-  }
-  .list {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
   }
   button {
     display: grid;

@@ -13,7 +13,7 @@ const progress = $derived(model.result?.isDone ? model.result.progress : null);
 </script>
 
 <Notice testid="compare-ignored">
-  <div class="fields">
+  <div class="fields hstack">
     {w('ignoredFields')}
     {#each model.ignoredFields as field (field)}
       {@const name = displayText(field)}
@@ -26,9 +26,7 @@ const progress = $derived(model.result?.isDone ? model.result.progress : null);
 
 <style>
   .fields {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: var(--s-1) var(--s-2);
   }
 </style>

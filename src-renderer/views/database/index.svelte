@@ -114,7 +114,7 @@ onMount(() => {
     <CallError call={model.call} testid="database-refusal" />
   {/if}
   {#if view !== null}
-    <div class="parts" {@attach scroll.attach}>
+    <div class="fill-scroll" {@attach scroll.attach}>
       <PlotsSection samples={model.samples} {node} />
       <NodesSection {view} {model} canManage={can(cluster, 'processes')} isStopped={cluster.health === 'stopped'} />
       {#if view.workers.length > 0}<WorkersSection workers={view.workers} />{/if}
@@ -126,11 +126,3 @@ onMount(() => {
     <Skeleton rows={6} columns={['120px', '30%', '64px', '64px']} label={w('loading')} />
   {/if}
 </div>
-
-<style>
-  .parts {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
-  }
-</style>

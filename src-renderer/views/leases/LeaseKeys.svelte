@@ -73,7 +73,7 @@ function openKey(index: number): void {
   {#if keys !== null && keys.length > MAX_WRAPPED}
     <VirtualList count={keys.length} label={heading} kind="listbox" testid="lease-keys" onopen={openKey}>
       {#snippet row(index)}
-        <span class="line" title={keyAt(index)}><KeyName shown={keyAt(index)} /><KeyValue {previews} shown={keyAt(index)} /></span>
+        <span class="line hstack" title={keyAt(index)}><KeyName shown={keyAt(index)} /><KeyValue {previews} shown={keyAt(index)} /></span>
       {/snippet}
     </VirtualList>
   {:else if keys !== null && keys.length > 0}
@@ -120,9 +120,6 @@ function openKey(index: number): void {
     margin-top: var(--s-1);
   }
   .line {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     white-space: nowrap;
     height: 100%;
   }

@@ -74,7 +74,7 @@ const isNameless = $derived(item.row.hasLockKey === true && isLockKey(typedBytes
       onchange={onmark}
     />
   </span>
-  <span role="gridcell" class="keys" title={name}>
+  <span role="gridcell" class="keys hstack" title={name}>
     {#if name === ''}
       <span class="mono faint">{shownId}</span>
       {#if keyCount === 0}<span class="faint">{w('rowNoKeys')}</span>{/if}
@@ -115,9 +115,6 @@ const isNameless = $derived(item.row.hasLockKey === true && isLockKey(typedBytes
     display: flex;
   }
   .keys {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     min-width: 0;
   }
   .gone .keys {

@@ -106,7 +106,7 @@ function enter(): void {
 
 <LeasesBar bind:search {model} {cluster} onenter={enter} />
 <div class="split beside" class:open={table.loaded && model.detail !== null}>
-  <div class="pane">
+  <div class="fill-column">
     {#if table.filter === 'noKeys' && table.loaded && table.scope === undefined}
       <OrphanBar
         search={model.check}
@@ -186,12 +186,6 @@ function enter(): void {
   }
   .split.open {
     grid-template-columns: minmax(0, 1fr) clamp(332px, 35%, 480px);
-  }
-  .pane {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
   }
   .limit {
     margin-top: auto;

@@ -45,7 +45,7 @@ const statusText = $derived.by(() => {
 });
 </script>
 
-<div class="check" data-testid="orphan-bar">
+<div class="check hstack" data-testid="orphan-bar">
   <span class={['sm', 'grow', 'ell', search.error === null ? 'dim' : 't-danger']} role="status">
     {statusText}
   </span>
@@ -68,8 +68,6 @@ const statusText = $derived.by(() => {
 
 <style>
   .check {
-    display: flex;
-    align-items: center;
     flex: none;
     gap: var(--s-3);
     min-height: 34px;

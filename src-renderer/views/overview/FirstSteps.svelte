@@ -42,7 +42,7 @@ const OPEN: Record<Link, () => void> = {
 </script>
 
 <section aria-labelledby="first-title" data-testid="first-steps" data-sample={status?.state}>
-  <div class="head">
+  <div class="hstack">
     <h2 id="first-title" class="strong nowrap">{w('title')}</h2>
     <p class="sm faint grow" role="status" data-testid="first-say">{sentence}</p>
     {#if status !== null && !cluster.readOnly}
@@ -77,11 +77,6 @@ const OPEN: Record<Link, () => void> = {
     flex: none;
     padding: var(--s-3) var(--gutter) var(--s-4);
     border-bottom: 1px solid var(--line-1);
-  }
-  .head {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
   }
   ul {
     display: grid;

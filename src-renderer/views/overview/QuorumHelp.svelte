@@ -73,7 +73,7 @@ const columns: Columns<(typeof works)[number]> = [
       <div class="section-head pad"><h2 id="works-title">{w('worksTitle')}</h2></div>
       <Table label={w('worksTitle')} {columns} rows={works} head="none" />
       {#if cluster.health === 'noQuorum'}
-        <div class="clients pad">
+        <div class="clients vstack pad">
           <p class="xs faint">{w('clientsTitle')}</p>
           <CodeLine code={CLIENT_ERROR} label={app.i18n.t('common.copy')} />
         </div>
@@ -92,8 +92,6 @@ const columns: Columns<(typeof works)[number]> = [
     border-bottom: 1px solid var(--line-1);
   }
   .clients {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
     gap: var(--s-1);
     margin-top: var(--s-2);
   }

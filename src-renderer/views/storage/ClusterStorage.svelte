@@ -334,7 +334,7 @@ async function disarm(type: AlarmType, requiresAll: boolean): Promise<void> {
   {#if riskyDownload !== null}<DownloadPrompt risk={riskyDownload.risk} onanswer={answerDownload} />{/if}
   {#if view !== null && reclaimable !== null}
     {@const figures = figuresOf(view, reclaimable, figureText)}
-    <div class="content" {@attach scroll.attach}>
+    <div class="content fill-scroll" {@attach scroll.attach}>
       {#if view.autoCompaction !== null && view.autoCompaction.waiting.length > 0}
         <RestartNotice
           clusterId={cluster.id}
@@ -392,11 +392,6 @@ async function disarm(type: AlarmType, requiresAll: boolean): Promise<void> {
 </div>
 
 <style>
-  .content {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
-  }
   .panels {
     display: grid;
     grid-template-columns: repeat(2, minmax(0, 1fr));

@@ -36,18 +36,10 @@ onMount(() => {
     <h1>{w('title')}</h1>
     <p class="say ell" data-testid="storage-say">{w('summarySnapshot')}</p>
   </header>
-  <div class="content" {@attach scroll.attach}>
+  <div class="content fill-scroll" {@attach scroll.attach}>
     <UsageMap bind:this={map} model={usage} view={null} heightPx={MAP_PX} />
     {#if usage.report !== null && usage.report.totals.versions > 0}
       <UsageTable model={usage} report={usage.report} onopen={(entry) => map?.open(entry)} />
     {/if}
   </div>
 </div>
-
-<style>
-  .content {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
-  }
-</style>

@@ -44,7 +44,7 @@ export function run(): void {
 }
 </script>
 
-<div class="detail" role="presentation" data-testid="note-detail" {onkeydown}>
+<div class="detail vstack" role="presentation" data-testid="note-detail" {onkeydown}>
   <div class="line" role="row">
     <div class="name" role="rowheader">{w('documented')}</div>
     {#each model.systems as system (system)}
@@ -108,8 +108,6 @@ export function run(): void {
 
 <style>
   .detail {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
     gap: var(--s-3);
     padding-block: var(--s-1) var(--s-4);
     color: var(--fg-2);

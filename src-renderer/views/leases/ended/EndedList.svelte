@@ -99,7 +99,7 @@ function onkey(event: KeyboardEvent): void {
         {#if lease}
           {@const [first] = lease.keys}
           <div class="columns" data-testid="ended-row" data-id={lease.id}>
-            <span role="gridcell" class="keys">
+            <span role="gridcell" class="keys hstack">
               {#if first === undefined}
                 <span class="mono faint">{formatLeaseId(lease.id)}</span>
               {:else if lease.folder !== undefined && table.words.length === 0}
@@ -109,7 +109,7 @@ function onkey(event: KeyboardEvent): void {
                 {@const shown = displayBytes(first.key)}
                 <KeyName {shown} marks={wordSpans(shown, table.words, 0)} />
                 {#if first.leftEarlier}
-                  <span class="note dim" title={w(`leftWhy_${first.leftEarlier}`)}>
+                  <span class="note hstack dim" title={w(`leftWhy_${first.leftEarlier}`)}>
                     <Icon name="info" size={12} />{w(`left_${first.leftEarlier}`)}
                   </span>
                 {/if}
@@ -171,14 +171,9 @@ function onkey(event: KeyboardEvent): void {
     border-bottom: 1px solid var(--line-1);
   }
   .keys {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     min-width: 0;
   }
   .note {
-    display: flex;
-    align-items: center;
     gap: var(--s-1);
   }
   /* A narrow list shows only the icon, because the key needs the space. Screen readers still read the text. */

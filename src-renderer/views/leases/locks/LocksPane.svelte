@@ -72,7 +72,7 @@ $effect.pre(() => {
     <ListSearch bind:value={model.query} bind:element={search} label={w('search')} testid="locks-search" onenter={() => rows?.focus()} />
   </div>
   <div class="split beside">
-    <div class="pane">
+    <div class="pane fill-column">
       {#if model.visible.length === 0 && list === null && model.query === ''}
         <Skeleton rows={4} columns={['30%', '60px', '25%']} label={w('loading')} />
       {:else if model.visible.length === 0 && (list === null || list.isLoading)}
@@ -105,10 +105,6 @@ $effect.pre(() => {
     min-height: 0;
   }
   .pane {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
     border-right: 1px solid var(--line-1);
   }
   .method {

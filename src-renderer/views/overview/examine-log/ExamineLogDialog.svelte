@@ -91,7 +91,7 @@ $effect(() => () => examination.reset());
       <Notice tone="warn">{w('oneAtATime')}</Notice>
     {/if}
     <!-- It takes the focus, so that the result is read out and the arrow keys scroll it. -->
-    <section class="results" data-testid="log-results" tabindex="-1" aria-label={current.kind === 'done' ? current.name : ''} {@attach takeFocus}>
+    <section class="results vstack" data-testid="log-results" tabindex="-1" aria-label={current.kind === 'done' ? current.name : ''} {@attach takeFocus}>
       {#each verdicts as verdict}<VerdictView {verdict} />{/each}
     </section>
   {:else}
@@ -122,8 +122,6 @@ $effect(() => () => examination.reset());
 
 <style>
   .results {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
     gap: var(--s-4);
     outline: none;
   }

@@ -30,7 +30,7 @@ let deployment = $derived(verdict.deployment);
 const steps = $derived(stepsOf(verdict, deployment));
 </script>
 
-<div class="verdict" data-testid="log-verdict" data-cause={cause?.id}>
+<div class="vstack" data-testid="log-verdict" data-cause={cause?.id}>
   <div class="top">
     <h3 class={['strong', cause !== null && (isCritical ? 't-danger' : 't-warn')]}>
       <Icon name={cause === null ? 'info' : 'alert'} size={14} />
@@ -69,11 +69,6 @@ const steps = $derived(stepsOf(verdict, deployment));
 </div>
 
 <style>
-  .verdict {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s-2);
-  }
   .top {
     display: flex;
     flex-wrap: wrap;

@@ -64,7 +64,7 @@ const facts = $derived.by((): Fact[] => {
     <dl class="kv">
       {#if id !== null}
         <dt>{w('colId')}</dt>
-        <dd class="id mono">{id}<CopyButton text={id} label={w('copyId')} /></dd>
+        <dd class="id hstack mono">{id}<CopyButton text={id} label={w('copyId')} /></dd>
       {/if}
       {#each facts as { label, text, isCode }}
         <dt>{label}</dt>
@@ -89,8 +89,6 @@ const facts = $derived.by((): Fact[] => {
     white-space: nowrap;
   }
   .id {
-    display: flex;
-    align-items: center;
     gap: var(--s-1);
   }
 </style>

@@ -50,7 +50,7 @@ const note = $derived(hasMetrics && failure === null ? '' : w('unavailable'));
       </div>
     {/if}
   {/snippet}
-  <div class="body">
+  <div class="body vstack">
     {#if failure !== null}
       <p class="sm t-warn">{w('failed', { error: failure })}</p>
     {:else if gaps.length > 0 || !hasMetrics}
@@ -74,8 +74,6 @@ const note = $derived(hasMetrics && failure === null ? '' : w('unavailable'));
 
 <style>
   .body {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
     gap: var(--s-3);
     padding: 0 var(--gutter) var(--s-4);
   }

@@ -32,7 +32,7 @@ const dataDirWords = $derived(
 </script>
 
 <Dialog open title={w('inPlaceTitle')} width="720px" testid="in-place-dialog" {onclose}>
-  <div class="steps">
+  <div class="vstack">
     <BackupFile bind:backup {client} {cluster} {proposed} />
     {#if backup !== null}
       <!-- A new token gives the restored cluster a new ID, so that a surviving old member cannot join it. -->
@@ -64,11 +64,3 @@ const dataDirWords = $derived(
     <Button kbd="Esc" onclick={onclose}>{t('common.close')}</Button>
   {/snippet}
 </Dialog>
-
-<style>
-  .steps {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s-2);
-  }
-</style>

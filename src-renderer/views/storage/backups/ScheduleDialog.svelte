@@ -58,7 +58,7 @@ const schedule = $derived(
     {#if schedule === null}
       <p class="sm dim" data-testid="backup-no-schedule">{w('noLine')}</p>
     {:else}
-      <div class="schedule">
+      <div class="vstack">
         <p class="sm dim">{w(isWindows ? 'task' : 'cron')}</p>
         <CodeLine code={schedule} testid="backup-schedule" />
         {#if cluster.user !== undefined}<p class="sm dim">{w('secrets')}</p>{/if}
@@ -78,10 +78,5 @@ const schedule = $derived(
     grid-template-columns: minmax(0, 1fr) 120px;
     align-items: start;
     gap: var(--s-3);
-  }
-  .schedule {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s-2);
   }
 </style>

@@ -51,7 +51,7 @@ async function submit(): Promise<void> {
   {submit}
   {onclose}
 >
-  <div class="choose">
+  <div class="choose hstack">
     <Segments
       bind:value={form.mode}
       label={w('autoTitle')}
@@ -115,8 +115,6 @@ async function submit(): Promise<void> {
 
 <style>
   .choose {
-    display: flex;
-    align-items: center;
     gap: var(--s-3);
   }
 </style>

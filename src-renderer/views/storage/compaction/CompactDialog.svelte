@@ -120,7 +120,7 @@ async function submit(): Promise<void> {
   {submit}
   {onclose}
 >
-  <div class="choose">
+  <div class="choose hstack">
     <Segments
       bind:value={form.by}
       label={w('compactBy')}
@@ -212,10 +212,7 @@ async function submit(): Promise<void> {
 
 <style>
   .choose {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
-    gap: var(--s-2);
   }
   h3 {
     margin-bottom: var(--s-1);

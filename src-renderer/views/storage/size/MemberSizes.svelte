@@ -28,7 +28,7 @@ function describe({ name, sizeBytes, inUseBytes }: Gauge): string {
 <ul class="sm" data-testid="storage-members">
   {#each bars as bar (bar.memberId)}
     <li data-testid="storage-member">
-      <span class="name"><RoleMark role={bar.role} />{bar.name}</span>
+      <span class="name hstack"><RoleMark role={bar.role} />{bar.name}</span>
       <span class="num nowrap">
         <b class={['med', bar.level !== 'normal' && `t-${bar.level}`]}>{formatBytes(bar.sizeBytes)}</b>
         <span class="faint">
@@ -45,7 +45,7 @@ function describe({ name, sizeBytes, inUseBytes }: Gauge): string {
   {#each view.unreachable as member (member.name)}
     {@const isDown = member.why === undefined || member.why === 'stopped'}
     <li data-testid="storage-unreachable">
-      <span class="name"><RoleMark role={isDown ? 'down' : 'unknown'} />{member.name}</span>
+      <span class="name hstack"><RoleMark role={isDown ? 'down' : 'unknown'} />{member.name}</span>
       <span class={['gone', isDown ? 't-down' : 'dim']} title={localize(member.error)}>
         {member.why === undefined
           ? w('unreachable', { error: localize(member.error) })
@@ -72,8 +72,6 @@ function describe({ name, sizeBytes, inUseBytes }: Gauge): string {
     overflow-wrap: anywhere;
   }
   .name {
-    display: flex;
-    align-items: center;
     gap: 6px;
   }
   .gone,

@@ -54,6 +54,7 @@ export const KEY_CALLS = {
     effect: 'read',
     cost: 'constant',
   },
+  /** The Keys view also calls it for a few small values that the user is about to open. */
   'keys.get': {
     input: inCluster({
       key: keyBytes,

@@ -29,7 +29,9 @@ const {
 }: Props = $props();
 const t = useT();
 
-let result = $state<'idle' | 'copied' | 'failed'>('idle');
+let last = $state.raw<{ of: Props['text']; result: 'copied' | 'failed' } | null>(null);
+/** Another text has not been copied. */
+const result = $derived(last !== null && last.of === text ? last.result : 'idle');
 let timer: ReturnType<typeof setTimeout> | undefined;
 
 const name = $derived(
@@ -42,12 +44,13 @@ const name = $derived(
 const icon = $derived(result === 'copied' ? 'check' : result === 'failed' ? 'alert' : 'copy');
 
 async function copy(): Promise<void> {
-  const ok = await copyText(typeof text === 'string' ? text : text());
-  result = ok ? 'copied' : 'failed';
+  const of = text;
+  const ok = await copyText(typeof of === 'string' ? of : of());
+  last = { of, result: ok ? 'copied' : 'failed' };
   if (ok) oncopied?.();
   clearTimeout(timer);
   timer = setTimeout(() => {
-    result = 'idle';
+    last = null;
   }, COPIED_MS);
 }
 

@@ -14,6 +14,8 @@ import { tabMessages } from './tab-messages.ts';
 interface Props {
   tabs: readonly T[];
   active: T | null;
+  /** A tab that replaces one with the same key reuses its element. */
+  keyOf?: ((tab: T) => unknown) | undefined;
   label: string;
   /** `name` and `icon` represent the tab in the menu, and `title` is its tooltip. */
   describe: (tab: T) => { name: string; title?: string; icon?: IconName | undefined };
@@ -35,6 +37,7 @@ interface Props {
 let {
   tabs,
   active,
+  keyOf = (tab) => tab,
   label,
   describe,
   items = [],
@@ -58,11 +61,11 @@ const MIDDLE_BUTTON = 1;
 let list: HTMLElement | undefined = $state();
 let anchor: HTMLButtonElement | undefined = $state();
 let stripPx = $state(0);
-const widthsPx = new SvelteMap<T, number>();
+const widthsPx = new SvelteMap<unknown, number>();
 let previous: readonly T[] = [];
 
 const shown = $derived.by(() => {
-  const widthOf = (tab: T) => widthsPx.get(tab) ?? 0;
+  const widthOf = (tab: T) => widthsPx.get(keyOf(tab)) ?? 0;
   const totalPx = tabs.reduce((sum, tab) => sum + widthOf(tab), items.length > 0 ? MENU_PX : 0);
   const fitsAll = stripPx === 0 || totalPx <= stripPx;
   previous = fitsAll ? tabs : fittingTabs(tabs, active, widthOf, stripPx - MORE_PX, previous);
@@ -81,7 +84,8 @@ function itemOf(tab: T): MenuItem {
 }
 
 $effect(() => {
-  for (const tab of widthsPx.keys()) if (!tabs.includes(tab)) widthsPx.delete(tab);
+  const keys = tabs.map(keyOf);
+  for (const key of widthsPx.keys()) if (!keys.includes(key)) widthsPx.delete(key);
 });
 
 /** Keeps the focus on the active tab after an action that may hide or remove the focused one. */
@@ -112,14 +116,14 @@ function onkeydown(event: KeyboardEvent, tab: T): void {
 
 <div class="strip" bind:clientWidth={stripPx}>
   <ul bind:this={list} aria-label={label}>
-    {#each tabs as tab (tab)}
+    {#each tabs as tab (keyOf(tab))}
       {@const { name, title } = describe(tab)}
       <li
         class:active={tab === active}
         style:max-width={stripPx > MORE_PX ? `${stripPx - MORE_PX}px` : undefined}
         data-overflow={hidden.includes(tab)}
         data-testid={testid}
-        bind:offsetWidth={null, (width) => widthsPx.set(tab, width ?? 0)}
+        bind:offsetWidth={null, (width) => widthsPx.set(keyOf(tab), width ?? 0)}
       >
         <button
           type="button"

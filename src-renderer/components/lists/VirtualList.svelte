@@ -48,6 +48,8 @@ interface Props {
   recycle?: boolean | undefined;
   /** Called when a key or click moves the cursor. */
   onactive?: ((index: number) => void) | undefined;
+  /** Called when the pointer enters or presses a row, and with -1 when it leaves. */
+  onpoint?: ((index: number, isPressed: boolean) => void) | undefined;
   /** Called for Enter or a click. */
   onopen?: ((index: number) => void) | undefined;
   /** Called after `onopen` for Enter or a double click. */
@@ -91,6 +93,7 @@ let {
   keyOf,
   recycle = false,
   onactive,
+  onpoint,
   onopen,
   onconfirm,
   onmark,
@@ -409,6 +412,9 @@ function onrowclick(event: MouseEvent, index: number): void {
         aria-setsize={kind === 'listbox' ? count : undefined}
         aria-selected={isMarked === undefined ? index === selected : isMarked(index)}
         aria-current={index === selected ? 'true' : undefined}
+        onpointerover={() => onpoint?.(index, false)}
+        onpointerout={() => onpoint?.(-1, false)}
+        onpointerdown={() => onpoint?.(index, true)}
         onclick={(event) => onrowclick(event, index)}
         oncontextmenu={(event) => openMenu(event, index)}
       >

@@ -129,6 +129,7 @@ useLiveList(
     tree: () => (isTree && results.count > 0 ? tree : null),
     viewport: () => (results.count > 0 ? viewport : { from: 0, to: 0 }),
     isVisible: () => model.panel === 'list' && visibility === 'visible',
+    hidesValues: () => app.hidesValues,
     showsValues: () => columns.value || columns.size,
     isHeld: () =>
       menu !== null ||
@@ -305,7 +306,7 @@ const commands: RowCommands = {
       {#if selection.count > 0}<SelectionBar {model} {cluster} {menus} {refusal} />{/if}
     </section>
     <!-- It stays mounted, because it restores unsaved edits. -->
-    <div class="detail" hidden={!isOpen}>{@render children()}</div>
+    <div class="detail" hidden={!isOpen} aria-busy={browser.opened.next !== null}>{@render children()}</div>
     {#if isOpen}
       <Divider
         {share}
@@ -347,6 +348,17 @@ const commands: RowCommands = {
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     flex: 1;
     min-height: 0;
+  }
+  /* While the previous key is still shown, this keeps the pointer from its buttons. Unlike `inert`, it restyles nothing. */
+  .detail::after {
+    content: '';
+    position: absolute;
+    inset: 0;
+    z-index: 1;
+    pointer-events: none;
+  }
+  .detail[aria-busy='true']::after {
+    pointer-events: auto;
   }
   .beside {
     grid-template-columns: var(--share) minmax(0, 1fr);

@@ -6,6 +6,7 @@ import { writeMessages } from '#components/overlays/write-messages.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { useAccess } from '#lib/access.svelte.ts';
+import { afterFrame } from '#lib/after-frame.ts';
 import { displayBytes, displayText } from '#lib/bytes.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import { acceptFiles, isSnapshotFile } from '#lib/file-drop.ts';
@@ -17,6 +18,7 @@ import { revertLinkedEdit } from './changes/revert-edit.ts';
 import { preloadEditor } from './detail/code-editor/load-editor.ts';
 import KeyPane from './detail/KeyPane.svelte';
 import { Preferences } from './detail/preferences.svelte.ts';
+import { finishSwitchOnInput } from './finish-switch.ts';
 import KeysDialogs from './KeysDialogs.svelte';
 import KeysHead from './KeysHead.svelte';
 import { type KeysActions, useKeysActions, WRITE_ACTIONS } from './keys-actions.ts';
@@ -84,9 +86,14 @@ $effect(() => {
   shown = params;
 });
 $effect(() => {
+  if (opened.isSwitching) return;
   const now = model.params;
   untrack(() => app.setRouteParams(clusterId, 'keys', now, model.isStepFrom(params)));
 });
+$effect(() => {
+  if (opened.isSwitching && opened.next === null) return afterFrame(() => opened.finishSwitch());
+});
+$effect(() => finishSwitchOnInput(browser));
 $effect(() => {
   const operations = model.operations.all ?? [];
   untrack(() => {
@@ -108,7 +115,11 @@ $effect(() => {
   if (!model.readsLevels) untrack(() => model.listIfNeeded());
 });
 $effect(() => model.retryLater());
-onDestroy(() => model.deactivateView());
+onDestroy(() => {
+  const isRouteBehind = browser.isSwitching;
+  model.deactivateView();
+  if (isRouteBehind) app.setRouteParams(clusterId, 'keys', model.params, false);
+});
 // The first key must not wait for the editor's code.
 $effect(() => (pages.loaded ? preloadEditor() : undefined));
 
@@ -139,10 +150,7 @@ const actions: KeysActions = {
       if (isFocusLost()) list?.focus();
     });
   },
-  edit: () => {
-    browser.flushOpen();
-    pane?.edit();
-  },
+  edit: () => pane?.edit(),
   selectAll: () => {
     browser.search.flush();
     browser.selection.selectAll();

@@ -6,6 +6,7 @@ import { equalBytes } from '#lib/bytes.ts';
 import { Scheduler } from '#lib/scheduler.ts';
 import { Editor } from './detail/drafts/editor.svelte.ts';
 import { OpenKey } from './detail/open-key.svelte.ts';
+import { ReadAhead } from './detail/read-ahead.ts';
 import type { KeyPages } from './key-pages.svelte.ts';
 import { KeySelection } from './list/key-selection.svelte.ts';
 import { DEFAULT_SEPARATOR } from './list/list-mode.svelte.ts';
@@ -38,6 +39,7 @@ export class KeyBrowser {
   readonly selection: KeySelection;
   readonly live: LiveRows;
   readonly opened: OpenKey;
+  readonly ahead: ReadAhead;
   readonly editor: Editor;
   /** Reads the users and roles, to suggest readable ranges after a permission error. */
   readonly users: () => Promise<UserTable>;
@@ -72,6 +74,7 @@ export class KeyBrowser {
     this.live = new LiveRows(client, clusterId);
     this.users = () => client.call('users.table', { clusterId });
     this.opened = new OpenKey(client, clusterId);
+    this.ahead = new ReadAhead(client, clusterId);
     this.editor = new Editor(client, clusterId);
   }
 
@@ -91,20 +94,36 @@ export class KeyBrowser {
     // Capture the row now, because the list may change before the timer fires.
     const row = this.results.row(this.cursor);
     this.#wantsOpen = row === undefined;
-    const open = () => (row === undefined ? this.openCursor() : this.#openRow(row));
-    this.#openUnlessInBurst(open);
-    if (!openNow) return;
-    this.flushOpen();
-    if (row !== undefined) this.#host.onchosen?.(row.key);
+    if (row !== undefined) this.openRow(row, openNow);
+    else this.#openUnlessInBurst(() => this.openCursor(), openNow);
   }
 
-  #openUnlessInBurst(open: () => void): void {
+  /** Opens the row of the list or the tree that the cursor has moved to. A burst of moves is debounced unless `openNow` is set. */
+  openRow(row: KeyRow, openNow = false): void {
+    this.#wantsOpen = false;
+    this.#openUnlessInBurst(() => this.#switchTo(row), openNow);
+    if (openNow) this.#host.onchosen?.(row.key);
+  }
+
+  #openUnlessInBurst(open: () => void, openNow: boolean): void {
     this.#open = open;
     this.#opening.runOrDebounce();
+    if (openNow) this.#endBurst();
+  }
+
+  /** Whether the pane or the route may still show another key than the one that the user has chosen. */
+  get isSwitching(): boolean {
+    return this.#opening.isPending || this.opened.isSwitching;
+  }
+
+  /** Shows the chosen key without waiting for its value. */
+  finishSwitch(): void {
+    this.#endBurst();
+    this.opened.finishSwitch();
   }
 
   /** Opens the key that is waiting for the debounce delay, if there is one. */
-  flushOpen(): void {
+  #endBurst(): void {
     if (!this.#opening.isPending) return;
     this.#opening.cancel();
     this.#open();
@@ -129,27 +148,39 @@ export class KeyBrowser {
   openCursor(): void {
     const row = this.results.row(this.cursor);
     this.#wantsOpen = row === undefined;
-    if (row !== undefined) this.#openRow(row);
+    if (row !== undefined) this.#switchTo(row);
   }
 
-  #openRow(row: KeyRow): void {
+  #switchTo(row: KeyRow): void {
+    const { opened } = this;
+    const onshown = () => this.#host.onopened?.(row.key);
     this.#follow(row.key);
-    const { key, seen } = this.opened;
-    seen.add(row.key);
-    if (key === null || !equalBytes(key, row.key)) void this.opened.open(row.key);
-    this.#host.onopened?.(row.key);
+    opened.seen.add(row.key);
+    const early = this.ahead.take(this.live.current(row));
+    if (!opened.isChosen(row.key)) {
+      opened.switchTo(row.key, onshown, this.#suitsEarlyRead(row) ? early : undefined);
+    } else if (opened.next === null) onshown();
   }
 
-  /** Opens the key that the cursor of the tree has moved to. A burst of moves is debounced. */
-  openSoon(key: Uint8Array): void {
-    this.#wantsOpen = false;
-    this.#openUnlessInBurst(() => this.#show(key));
+  /** Reads the value of a row that is likely to be opened next. */
+  readAhead(row: KeyRow, valueBytes: number): void {
+    if (this.opened.isChosen(row.key) || !this.#suitsEarlyRead(row)) return;
+    this.ahead.start(this.live.current(row), valueBytes);
+  }
+
+  /** A draft follows its key by itself, and may know a newer version than the row. */
+  #suitsEarlyRead(row: KeyRow): boolean {
+    return !this.live.isDeleted(row) && this.editor.of(row.key) === null;
   }
 
   /** Opens a key that need not be in the list, such as a newly created key. */
   openKey(key: Uint8Array): void {
     this.#opening.cancel();
-    this.#show(key);
+    this.#wantsOpen = false;
+    this.cursor = this.#indexOf(key);
+    if (this.opened.isChosen(key)) this.opened.finishSwitch();
+    if (!this.opened.isLoading(key)) void this.opened.open(key);
+    this.#host.onopened?.(key);
     this.#host.onchosen?.(key);
   }
 
@@ -161,15 +192,9 @@ export class KeyBrowser {
     if (key !== null) this.#host.onclosed?.(key);
   }
 
-  #show(key: Uint8Array): void {
-    this.#wantsOpen = false;
-    this.cursor = this.#indexOf(key);
-    if (!this.opened.isLoading(key)) void this.opened.open(key);
-    this.#host.onopened?.(key);
-  }
-
   /** Reloads the list and the open key. A large scan is repeated only with `isRequested`. */
   async refresh(isRequested = false): Promise<void> {
+    this.ahead.clear();
     const reading = this.opened.reload();
     this.dropDeleted();
     await this.results.refresh(isRequested);
@@ -186,7 +211,7 @@ export class KeyBrowser {
 
   /** Puts the cursor on the open key. */
   locate(): void {
-    const { key } = this.opened;
+    const key = this.opened.next ?? this.opened.key;
     if (key !== null) this.cursor = this.#indexOf(key);
   }
 
@@ -206,6 +231,7 @@ export class KeyBrowser {
   /** Refreshes after a deletion made from this view. If the open key was deleted, opens the row that replaces it. */
   async deleted(keys: (key: Uint8Array) => boolean): Promise<void> {
     this.selection.clear();
+    this.finishSwitch();
     const { key } = this.opened;
     const place = this.cursor;
     this.results.scan.forget(keys);
@@ -234,7 +260,7 @@ export class KeyBrowser {
   /** Resets everything that refers to the rows, which a search is about to replace. */
   #leaveRows(): void {
     // Open a row that was clicked during the debounce delay, even though the rows are about to be replaced.
-    this.flushOpen();
+    this.finishSwitch();
     this.#wantsOpen = false;
     this.cursor = -1;
     this.jumpedTo = null;

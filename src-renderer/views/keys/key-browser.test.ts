@@ -193,8 +193,9 @@ test('a click reads its key once and immediately, in the list and in the tree', 
   browser.moveTo(3, true);
   expect(bench.reads).toEqual(['k3']);
   await bench.pause();
-  browser.openSoon(utf8('k4'));
-  browser.openKey(utf8('k4'));
+  const row = browser.results.row(4) ?? expect.unreachable();
+  browser.openRow(row);
+  browser.openRow(row, true);
   await bench.pause();
   expect(bench.reads).toEqual(['k3', 'k4']);
 });

@@ -106,7 +106,7 @@ export class KeysModel {
       readsLevels: () => this.readsLevels,
       onchosen: (key) => {
         this.#chosen = displayBytes(key);
-        this.bookmarks.visit(key);
+        this.browser.opened.afterSwitch(() => this.bookmarks.visit(key));
       },
       onopened: (key) => this.tabs.opened(key),
       onclosed: (key) => this.tabs.closed(key),
@@ -260,6 +260,7 @@ export class KeysModel {
   /** Stops what must not outlast the view. The search, the selection and unfinished forms stay. */
   deactivateView(): void {
     this.browser.search.flush();
+    this.browser.finishSwitch();
     this.#leavePast();
     this.browser.results.scan.cancel();
     this.previews.dispose();

@@ -1,6 +1,7 @@
 // Puts the user in the middle of reading, searching or editing, which random steps rarely reach, and then lets the writer write.
 import { expect } from '@playwright/test';
 import type { Driver } from './driver.ts';
+import { raceHovers } from './hover-races.ts';
 import type { LiveChecks } from './live-checks.ts';
 import { type Change, KINDS, type Kind, keyOf, LIVE_PREFIX } from './live-values.ts';
 import type { User } from './user.ts';
@@ -163,6 +164,7 @@ export const SCENES: readonly Scene[] = [
       await open(stage, { key: keyOf('yaml') });
     }
   }),
+  scene('keys', 'a write between a hover and its click', raceHovers),
   scene('keys', 'the menu and the versions of a key', async (stage) => {
     await open(stage, { key: keyOf('resource') });
     await click(stage, '[data-testid=key-menu]');

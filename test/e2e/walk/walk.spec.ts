@@ -105,7 +105,11 @@ test('a short walk through a local cluster finds no problem', {
     const plan = { ...QUICK_PLAN, seed: SHORT_SEED, activeViews: ['keys'], command };
     const live = {
       writers,
-      scenes: scenesNamed('reading gzip', 'a value that shrinks in a hidden tab'),
+      scenes: scenesNamed(
+        'reading gzip',
+        'a value that shrinks in a hidden tab',
+        'a write between a hover and its click',
+      ),
     };
     const walk = new Walk(driver, { ...plan, live, prepareClusters: async () => ['dev'] });
     await walk.run();
@@ -333,6 +337,17 @@ const LIVE_DEFECTS: [title: string, report: RegExp, scene: string, plant: () => 
         return put.call(this, { ...draft, text: draft.text.slice(0, -1) }, key);
       };
     },
+  ],
+  [
+    "a name that changes before the previous key's value",
+    /^Wrong value: of-flat\d under/,
+    'a write between a hover and its click',
+    () =>
+      addEventListener('pointerover', ({ target }) => {
+        const name = (target as Element).closest('[role=gridcell][title]')?.getAttribute('title');
+        const tab = document.querySelector('[data-testid=key-tab] [aria-current=true]');
+        if (name) tab?.setAttribute('title', name);
+      }),
   ],
   [
     'a click that is ignored during a poll',

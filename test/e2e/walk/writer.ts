@@ -47,6 +47,14 @@ export class Writer {
     await this.#etcd.put({ key, value: Buffer.from('none'), ignoreLease: true }).catch(() => null);
   }
 
+  async put(key: string, value: string): Promise<void> {
+    await this.#etcd.put({ key: Buffer.from(key), value: Buffer.from(value) });
+  }
+
+  async delete(key: string): Promise<void> {
+    await this.#etcd.deleteRange({ key: Buffer.from(key) });
+  }
+
   async writeManyEvents(): Promise<void> {
     const key = Buffer.from(`${LIVE_PREFIX}counter`);
     const values = Array.from({ length: COUNTER_WRITES }, (_, i) => Buffer.from(String(i)));

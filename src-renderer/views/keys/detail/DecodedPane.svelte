@@ -23,6 +23,8 @@ import ValuePane from './ValuePane.svelte';
 
 /** Shows the open value: decoded if that is its viewer, otherwise as stored, and in both cases masked. */
 interface Props {
+  /** The key in display form. */
+  subject: string;
   decoding: Decoding;
   kind: ViewKind;
   /** Whether the value may be a protobuf message. */
@@ -38,6 +40,7 @@ interface Props {
 }
 
 const {
+  subject,
   decoding,
   kind,
   isBinary,
@@ -126,6 +129,7 @@ const title = $derived.by(() => {
 {:else if text !== null && decoded !== null}
   <div class="value" data-mode={kind} data-testid="value-pane">
     <CodeEditor
+      {subject}
       text={text.replace(/\n$/, '')}
       language={decoded.language}
       label={viewMessages('valueLabel')}
@@ -151,7 +155,7 @@ const title = $derived.by(() => {
 {:else if hidesBytes || isDecoded}
   <EmptyState title={shared('masked')} text={shared('maskedText')} testid="value-masked" />
 {:else}
-  <ValuePane value={stored.value} {kind} {wrap} {memory} {match} {typing} {onescape} {onhex} />
+  <ValuePane {subject} value={stored.value} {kind} {wrap} {memory} {match} {typing} {onescape} {onhex} />
 {/if}
 
 <style>

@@ -4,6 +4,7 @@ import type { ContractClient } from '#api/client.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
+import { afterFrame } from '#lib/after-frame.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDateTime, formatTtl } from '#lib/format.ts';
@@ -31,20 +32,26 @@ const storeMessages = useMessages(keysStoreMessages);
 
 const { version, modRevision: revision, lease, metadata } = $derived(detail);
 const clusterId = $derived(cluster.id);
+const text = $derived(displayBytes(detail.key));
 /** etcd records no times, so this is known only if Raftdeck was connected at the time. */
-let changedAtMs = $state<number | null>(null);
+let changedAtMs: number | null = $derived.by(() => {
+  void text;
+  return null;
+});
 
 // The previous time stays until the response, so that the line of a busy key does not flicker.
 $effect(() => {
   if (revision === 0) return undefined;
   let isCurrent = true;
-  void client
-    .call('history.times', { clusterId, revisions: [revision] })
-    .catch(() => [])
-    .then(([atMs = null]) => {
-      if (isCurrent) changedAtMs = atMs;
-    });
+  // The keys of one transaction have the same revision.
+  void text;
+  const input = { clusterId, revisions: [revision] };
+  const cancel = afterFrame(async () => {
+    const [atMs = null] = await client.call('history.times', input).catch(() => []);
+    if (isCurrent) changedAtMs = atMs;
+  });
   return () => {
+    cancel();
     isCurrent = false;
   };
 });
@@ -80,7 +87,7 @@ const storeFacts = $derived(
     <span class="fact" data-testid="key-ttl">TTL {formatTtl(Number.parseInt(lease, 16), app.i18n.language)}</span>
   {/if}
   {#if !isPast && can(cluster, 'clients')}
-    <KeyClients {client} {clusterId} text={displayBytes(detail.key)} modRevision={revision} />
+    <KeyClients {client} {clusterId} {text} modRevision={revision} />
   {/if}
 </p>
 

@@ -71,10 +71,14 @@ function items(): MenuItem[] {
 }
 
 /** A name that is too long for its box shows its last segment, from the start. */
-function scrollToLastSegment(name: HTMLElement): void {
+function scrollToLastSegment(name: HTMLElement): () => void {
   void text;
-  const last = name.querySelector('[data-last-segment]') ?? name;
-  name.scrollTop += last.getBoundingClientRect().top - name.getBoundingClientRect().top;
+  // Measuring now would force a layout before the editor has its text.
+  const frame = requestAnimationFrame(() => {
+    const last = name.querySelector('[data-last-segment]') ?? name;
+    name.scrollTop += last.getBoundingClientRect().top - name.getBoundingClientRect().top;
+  });
+  return () => cancelAnimationFrame(frame);
 }
 </script>
 

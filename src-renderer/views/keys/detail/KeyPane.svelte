@@ -138,7 +138,7 @@ const isFollowed = $derived(
   browser.past === null && app.cluster !== null && can(app.cluster, 'watch'),
 );
 $effect(() => {
-  const followed = isFollowed && !opened.isDenied ? key : null;
+  const followed = isFollowed && !opened.isDenied && !opened.isSwitching ? key : null;
   if (followed === null) return undefined;
   return untrack(() => live.followKey(followed, () => opened.update(), opened.revisionOfRead));
 });
@@ -165,7 +165,7 @@ $effect(() => {
   if (draft !== null && decoding.hidesBytes && !draft.isChanged) editor.discard(draft);
 });
 // A newly opened key starts on the Value tab, and masked.
-$effect(() => {
+$effect.pre(() => {
   void key;
   model.tab = 'value';
   model.revealedDraft = null;
@@ -441,21 +441,20 @@ function choose(next: ViewKind | 'auto'): void {
           <DraftPane {draft} {typeAhead} {viewerMemory} wrap={preferences.wrap} onback={() => leaveDraft(draft)} />
         {/key}
       {:else if detail !== null}
-        {#key text}
-          <DecodedPane
-            {decoding}
-            {isBinary}
-            memory={decoding.isSensitive ? undefined : viewerMemory}
-            {match}
-            ondialog={(name) => (dialog = name)}
-            {kind}
-            wrap={preferences.wrap}
-            {typing}
-            onescape={() => (draft === null ? onback() : leaveDraft(draft))}
-            onhex={() => choose('hex')}
-            onreveal={(isOn) => model.reveal(isOn)}
-          />
-        {/key}
+        <DecodedPane
+          subject={text}
+          {decoding}
+          {isBinary}
+          memory={decoding.isSensitive ? undefined : viewerMemory}
+          {match}
+          ondialog={(name) => (dialog = name)}
+          {kind}
+          wrap={preferences.wrap}
+          {typing}
+          onescape={() => (draft === null ? onback() : leaveDraft(draft))}
+          onhex={() => choose('hex')}
+          onreveal={(isOn) => model.reveal(isOn)}
+        />
       {:else if isGone && !hasHistory}
         <EmptyState title={viewMessages(absence)} text={opened.isDeleted ? storeMessages('gone') : undefined} testid="key-gone">
           <Button onclick={refresh}>{viewMessages('refresh')}</Button>

@@ -19,8 +19,10 @@ import { kindLabel } from './kind-label.ts';
 import { keyDetailMessages } from './messages.ts';
 import { type Fact, render, renderNow, type Shown } from './render.ts';
 
-/** Shows the values of one key. The previous value stays until the next one has been rendered. */
+/** Shows a value. The previous value of the same subject stays until the next one has been rendered. */
 interface Props {
+  /** The key in display form, if it can change. */
+  subject?: string;
   value: Uint8Array;
   kind: ViewKind;
   wrap: boolean;
@@ -32,7 +34,17 @@ interface Props {
   onhex?: (() => void) | undefined;
 }
 
-const { value, kind, wrap, memory, match = null, typing, onescape, onhex }: Props = $props();
+const {
+  subject = '',
+  value,
+  kind,
+  wrap,
+  memory,
+  match = null,
+  typing,
+  onescape,
+  onhex,
+}: Props = $props();
 const viewMessages = useMessages(keysMessages);
 const w = useMessages(keyDetailMessages);
 
@@ -48,7 +60,7 @@ const immediate = $derived.by(() => {
 const isDelayed = $derived(immediate.value === null && immediate.error === undefined);
 const delayed = new Latest(
   async () => (isDelayed ? render(value, viewer) : null),
-  () => (isDelayed ? viewer : null),
+  () => (isDelayed ? `${viewer} ${subject}` : null),
 );
 const rendered = $derived(isDelayed ? delayed : immediate);
 /** Clears an error of the editor, which otherwise outlasts the value that caused it. */
@@ -100,9 +112,12 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
       </p>
     {/if}
     {#if shown.kind === 'bytes'}
-      <HexView value={shown.bytes} label={viewMessages('valueLabel')} {match} ontype={typing && (() => typing.refuse())} />
+      {#key subject}
+        <HexView value={shown.bytes} label={viewMessages('valueLabel')} {match} ontype={typing && (() => typing.refuse())} />
+      {/key}
     {:else}
       <CodeEditor
+        {subject}
         text={shown.text}
         language={shown.language}
         label={viewMessages('valueLabel')}

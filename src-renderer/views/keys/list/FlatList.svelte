@@ -2,7 +2,7 @@
 import { type Snippet, tick, untrack } from 'svelte';
 import FolderRow from '#components/lists/FolderRow.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
-import { equalBytes, typedBytes } from '#lib/bytes.ts';
+import { typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { type FolderGroup, groupAt } from '#lib/text/key-folders.ts';
 import type { Span } from '#lib/text/key-parts.ts';
@@ -18,6 +18,7 @@ import { useMarkLimit } from './mark-limit.ts';
 import { keysListMessages } from './messages.ts';
 import { textOf } from './nearby-rows.ts';
 import { onRowKey, type RowCommands, targetOf } from './row-commands.ts';
+import { useReadAhead } from './use-read-ahead.svelte.ts';
 
 interface Props {
   heads: Snippet;
@@ -40,11 +41,13 @@ let list: VirtualList | undefined = $state();
 let visible = $state.raw({ from: 0, to: 0 });
 
 const selected = $derived.by(() => {
-  const { key } = opened;
-  if (key === null) return -1;
   const row = results.row(browser.cursor);
-  return row !== undefined && equalBytes(row.key, key) ? browser.cursor : -1;
+  return row !== undefined && opened.isChosen(row.key) ? browser.cursor : -1;
 });
+const onpoint = useReadAhead(
+  untrack(() => model),
+  { selected: () => selected, rowAt: (index) => results.row(index) },
+);
 
 // Open a row when it arrives, if the cursor reached it while it was loading.
 $effect(() => {
@@ -123,8 +126,9 @@ function onconfirm(index: number): void {
 }
 
 function onkey(event: KeyboardEvent, index: number): void {
-  // A newly created key may not be in the list.
-  onRowKey(event, targetOf(results.row(index) ?? opened.detail ?? undefined), browser, commands);
+  // A newly created key may not be in the list. On a row that is still loading, the open key is the previous one.
+  const row = index < 0 ? (opened.detail ?? undefined) : results.row(index);
+  onRowKey(event, targetOf(row), browser, commands);
 }
 </script>
 
@@ -151,6 +155,7 @@ function onkey(event: KeyboardEvent, index: number): void {
   onactive={(index) => browser.moveTo(index)}
   onopen={(index) => browser.moveTo(index, true)}
   {onconfirm}
+  {onpoint}
   onmark={mark}
   onmarkrange={markRange}
   onmarkall={() => selection.selectAll()}

@@ -6,7 +6,8 @@ import Checkbox from '#components/controls/Checkbox.svelte';
 import Icon from '#components/Icon.svelte';
 import KeyName from '#components/KeyName.svelte';
 import VirtualList from '#components/lists/VirtualList.svelte';
-import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
+import type { KeyRow } from '#contract/keys/rows.ts';
+import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import { useOutage } from '#lib/outage.svelte.ts';
@@ -22,6 +23,7 @@ import { TREE_INDENT_PX, treeName } from './nearby-rows.ts';
 import RowBadges from './RowBadges.svelte';
 import { onRowKey, type RowCommands } from './row-commands.ts';
 import type { RowTarget } from './row-target.ts';
+import { useReadAhead } from './use-read-ahead.svelte.ts';
 import ValueCell from './ValueCell.svelte';
 
 interface Props {
@@ -42,9 +44,13 @@ const { live, selection } = $derived(browser);
 let list: VirtualList | undefined = $state();
 
 const selected = $derived.by(() => {
-  const row = tree.rows[tree.cursor];
-  return row?.kind === 'key' && isOpenKey(row.row.key) ? tree.cursor : -1;
+  const row = rowAt(tree.cursor);
+  return row !== undefined && browser.opened.isChosen(row.key) ? tree.cursor : -1;
 });
+const onpoint = useReadAhead(
+  untrack(() => model),
+  { selected: () => selected, rowAt },
+);
 
 // The tree follows the prefix and revision of the flat listing. After rendering, that would take the rows away from cells
 // whose own effects have yet to run.
@@ -67,25 +73,29 @@ export function focus(): void {
 export function focusCursorRow(): void {
   focus();
   tree.cursor = Math.max(0, tree.cursor);
-  const row = tree.rows[tree.cursor];
-  if (row?.kind === 'key' && !isOpenKey(row.row.key)) browser.openKey(row.row.key);
+  openAt(tree.cursor, true);
 }
 
-function isOpenKey(key: Uint8Array): boolean {
-  return browser.opened.key !== null && equalBytes(browser.opened.key, key);
+function rowAt(index: number): KeyRow | undefined {
+  const row = tree.rows[index];
+  return row?.kind === 'key' ? row.row : undefined;
+}
+
+function openAt(index: number, openNow = false): void {
+  const row = rowAt(index);
+  if (row !== undefined) browser.openRow(row, openNow);
 }
 
 function onactive(index: number): void {
   tree.cursor = index;
-  const row = tree.rows[index];
-  if (row?.kind === 'key') browser.openSoon(row.row.key);
+  openAt(index);
 }
 
 function onopen(index: number): void {
   const row = tree.rows[index];
   if (row?.kind === 'folder') void tree.toggle(index);
   if (row?.kind === 'more' && row.parent.problem !== null) void tree.retry(row.parent);
-  if (row?.kind === 'key' && !isOpenKey(row.row.key)) browser.openKey(row.row.key);
+  openAt(index, true);
 }
 
 function onconfirm(index: number): void {
@@ -145,8 +155,7 @@ function onkey(event: KeyboardEvent): void {
 async function moved(moving: Promise<void>): Promise<void> {
   await moving;
   list?.reveal(tree.cursor);
-  const row = tree.rows[tree.cursor];
-  if (row?.kind === 'key') browser.openSoon(row.row.key);
+  openAt(tree.cursor);
 }
 
 function depthOf(row: TreeRow): number {
@@ -187,6 +196,7 @@ const outage = useOutage();
   {onactive}
   {onopen}
   {onconfirm}
+  {onpoint}
   onmark={mark}
   onmarkrange={markRange}
   onmarkall={() => selection.selectAll()}

@@ -32,10 +32,12 @@ export class KeyBookmarks {
     this.#entry = new SavedEntry(workspace, `${NAME}.${clusterId}`);
   }
 
-  /** In key order. */
-  readonly starred: readonly string[] = $derived.by(() =>
-    textsOf(this.#entry.fields.starred).sort(),
+  /** As a string it compares equal after a visit, so that no row is checked again. */
+  readonly #starredJson: string = $derived.by(() =>
+    JSON.stringify(textsOf(this.#entry.fields.starred).sort()),
   );
+  /** In key order. */
+  readonly starred: readonly string[] = $derived(JSON.parse(this.#starredJson));
 
   /** Newest first. */
   get recent(): readonly string[] {

@@ -118,6 +118,7 @@ const items = $derived.by((): MenuItem[] => {
         {active}
         label={w('label')}
         {describe}
+        keyOf={(tab) => tab.slot}
         {items}
         menuLabel={w('menu')}
         note={tabs.list.length === 1 ? w('compareHint') : null}

@@ -13,6 +13,8 @@ export interface KeyTab {
   readonly key: Uint8Array;
   /** The key in display form. */
   readonly name: string;
+  /** Identifies its element, which a tab passes on to the one that replaces it. */
+  readonly slot: symbol;
   /** The selection and scroll position of its viewer. A draft keeps those of its editor. */
   readonly viewerMemory: EditorMemory;
 }
@@ -122,7 +124,7 @@ export class KeyTabs {
       this.preview = this.#isUnsaved(key) ? null : tab;
     }
     this.#lastActive = tab;
-    this.#save();
+    this.#browser.opened.afterSwitch(() => this.#save());
   }
 
   /** Removes the tab of a key, and selects its neighbour if the pane is empty. */
@@ -148,7 +150,12 @@ export class KeyTabs {
   }
 
   #add(key: Uint8Array, replaced: KeyTab | null = null): KeyTab {
-    const tab = { key, name: displayBytes(key), viewerMemory: {} };
+    const tab = {
+      key,
+      name: displayBytes(key),
+      slot: replaced?.slot ?? Symbol(),
+      viewerMemory: {},
+    };
     const { list, active } = this;
     this.list = replaced ? list.with(list.indexOf(replaced), tab) : [...list, tab];
     if (this.list.length > MAX_TABS) {

@@ -22,6 +22,8 @@ import { type EditorModule, loadEditor } from './load-editor.ts';
 import type { TypeAhead } from './type-ahead.svelte.ts';
 
 interface Props {
+  /** What a viewer's text belongs to. Another subject inherits nothing but the focus. */
+  subject?: string;
   text: string;
   language: Language;
   notation?: EditorSettings['notation'];
@@ -54,6 +56,7 @@ interface Props {
 }
 
 const {
+  subject = '',
   text,
   language,
   notation = 'text',
@@ -107,17 +110,18 @@ const settings: EditorSettings = $derived({
   phrases,
 });
 
+const events: EditorEvents = untrack(() => ({
+  onedit: (next, edits) => onedit?.(next, edits),
+  onescape: () => onescape?.(),
+  typing,
+}));
+
 onMount(() => {
   let isGone = false;
   const replaced = viewerMemory;
   const create = ({ CodeEditorView: View }: EditorModule): void => {
     if (isGone || host === undefined) return;
     const root = host.attachShadow({ mode: 'open', delegatesFocus: true });
-    const events: EditorEvents = {
-      onedit: (next, edits) => onedit?.(next, edits),
-      onescape: () => onescape?.(),
-      typing,
-    };
     const isOwn = memory?.left !== undefined && !memory.left.isFromEditor;
     const left = (isOwn ? memory : (replaced ?? memory))?.left;
     view = new View(root, text, settings, events, { left, input: typeAhead?.input });
@@ -138,6 +142,20 @@ onMount(() => {
     if (left && replaced) replaced.left = { ...left, undo: null, isFromEditor: true };
     view?.dispose();
   };
+});
+
+// This precedes the effects that would treat the new text as a change of the previous value.
+let shownSubject = untrack(() => subject);
+$effect(() => {
+  if (subject === shownSubject) return;
+  shownSubject = subject;
+  untrack(() => {
+    shownMatch = memory?.match;
+    if (view === null) return;
+    if (lastMemory) lastMemory.left = view.captureState();
+    view = view.showOther(text, settings, memory?.left);
+    if (memory) memory.left = undefined;
+  });
 });
 
 // When the editor is destroyed, the prop may already belong to another value.

@@ -16,6 +16,7 @@ import { xml } from '@codemirror/lang-xml';
 import {
   bracketMatching,
   codeFolding,
+  foldedRanges,
   foldGutter,
   foldKeymap,
   indentOnInput,
@@ -55,7 +56,7 @@ import { findStatus } from './find-status.ts';
 import type { Language, Notation } from './languages.ts';
 import { changedLines, type Mark, marks, setBaseline, setMarksEffect } from './line-highlights.ts';
 import { locateMatch } from './locate-match.ts';
-import { byApp, replaceText } from './replace-text.ts';
+import { byApp, changedLinesOf, replaceText } from './replace-text.ts';
 import { acquireView, releaseView } from './shared-view.ts';
 import type { Edit, TextInput } from './text-edits.ts';
 import { placeOf } from './text-place.ts';
@@ -96,13 +97,19 @@ export interface EditorStart {
 }
 
 const KEPT_FIELDS = { history: historyField };
+/** A transaction parses all of its text at once, whereas a new editor parses only the start. */
+const MAX_REPLACED_CHARS = 32 * 1024;
 
 export class CodeEditorView {
   readonly #view: EditorView;
   readonly #settings = new Compartment();
   readonly #history = new Compartment();
   readonly #viewerInput: ViewerInput | undefined;
+  readonly #parent: ShadowRoot;
+  readonly #events: EditorEvents;
   #hasMarks = false;
+  /** Whether the text or Find has had the focus. */
+  #wasEntered = false;
   #current: EditorSettings;
   /** Recorded while scrolling, because the position is lost once the editor has left the document. */
   #scroll: StateEffect<unknown> | undefined;
@@ -115,9 +122,14 @@ export class CodeEditorView {
     events: EditorEvents,
     { left, input }: EditorStart = {},
   ) {
+    this.#parent = parent;
+    this.#events = events;
     this.#current = settings;
     this.#viewerInput = events.typing && new ViewerInput(events.typing);
-    const scrolling = EditorView.domEventObservers({
+    const observing = EditorView.domEventObservers({
+      focus: () => {
+        this.#wasEntered = true;
+      },
       scroll: (_, view) => {
         this.#scroll = view.scrollSnapshot();
         this.#sight = { topPx: view.scrollDOM.scrollTop, heightPx: view.scrollDOM.clientHeight };
@@ -166,7 +178,7 @@ export class CodeEditorView {
       changedLines,
       marks,
       following,
-      scrolling,
+      observing,
       typedText(settings.readOnly),
       this.#settings.of(extensionsOf(settings)),
     ];
@@ -196,6 +208,29 @@ export class CodeEditorView {
     if (settings.baseline !== null)
       this.#view.dispatch({ effects: setBaseline.of(settings.baseline) });
     this.#view.setTabFocusMode(settings.tabLeaves);
+  }
+
+  /**
+   * Shows another value in a viewer, and returns the viewer that now has it. One that the user has not touched holds only
+   * its text, and replacing that keeps CodeMirror's measurements, which saves several layouts. Any other is disposed.
+   */
+  showOther(text: string, settings: EditorSettings, left: EditorMemory['left']): CodeEditorView {
+    const view = this.#view;
+    const isTouched =
+      this.#wasEntered || this.#scroll !== undefined || foldedRanges(view.state).size > 0;
+    if (isTouched || left?.scroll !== undefined || text.length > MAX_REPLACED_CHARS) {
+      const hadFocus = this.#parent.activeElement !== null;
+      this.dispose();
+      const next = new CodeEditorView(this.#parent, text, settings, this.#events, { left });
+      if (hadFocus) next.focus();
+      return next;
+    }
+    const insert = view.state.toText(text);
+    const { selection } = positionIn(insert.toString(), settings.language, left);
+    const changes = changedLinesOf(view.state.doc, insert);
+    view.dispatch({ changes, selection, annotations: byApp.of(true) });
+    this.configure(settings);
+    return this;
   }
 
   /** Replaces only the parts that differ, and does not report that as an edit. */
@@ -261,6 +296,7 @@ export class CodeEditorView {
 
   /** Opens Find, and moves the focus to its field. */
   find(): void {
+    this.#wasEntered = true;
     openSearchPanel(this.#view);
   }
 

@@ -5,7 +5,14 @@ import {
   forceParsing,
   unfoldEffect,
 } from '@codemirror/language';
-import { Annotation, type ChangeSet, type EditorState, type StateEffect } from '@codemirror/state';
+import {
+  Annotation,
+  type ChangeSet,
+  type ChangeSpec,
+  type EditorState,
+  type StateEffect,
+  type Text,
+} from '@codemirror/state';
 import type { EditorView } from '@codemirror/view';
 import { editsBetween } from './text-edits.ts';
 
@@ -31,6 +38,21 @@ export function replaceText(view: EditorView, text: string): void {
   view.dispatch({ changes, effects: scroll ?? [], annotations: byApp.of(true) });
   const effects = refold(before, changes, view);
   if (effects.length > 0) view.dispatch({ effects });
+}
+
+/**
+ * Compares two texts line by line, without aligning them. The values of neighbouring keys often share most lines, which
+ * then keep their layout.
+ */
+export function changedLinesOf(before: Text, after: Text): ChangeSpec[] {
+  const changes: ChangeSpec[] = [];
+  const lastShared = Math.min(before.lines, after.lines);
+  for (let number = 1; number < lastShared; number++) {
+    const [{ from, to, text }, { text: insert }] = [before.line(number), after.line(number)];
+    if (text !== insert) changes.push({ from, to, insert });
+  }
+  const insert = after.slice(after.line(lastShared).from);
+  return [...changes, { from: before.line(lastShared).from, to: before.length, insert }];
 }
 
 /** Extends each fold to the lines that were inserted at its edges, which CodeMirror leaves outside. */

@@ -6,6 +6,7 @@ import { flatSpans, type ShownSpan, treeSpans } from './shown-spans.ts';
 
 interface List extends ShownList {
   isVisible(): boolean;
+  hidesValues(): boolean;
   /** Returns whether a column needs the values. */
   showsValues(): boolean;
 }
@@ -51,6 +52,10 @@ export function useLiveList(model: KeysModel, list: List): void {
   $effect.pre(() => {
     if (isWatching) untrack(() => previews.expire());
   });
+
+  // A value that was read ahead is as current as its row, so it lasts only as long as the watch of these rows.
+  const mayReadAhead = $derived(isWatching && live.state !== 'behind' && !list.hidesValues());
+  $effect.pre(() => (mayReadAhead && identity !== '' ? browser.ahead.enable() : undefined));
 
   // The values are requested before the rows are rendered, so that the cluster works meanwhile.
   $effect.pre(() => {

@@ -55,7 +55,7 @@ export const HELP = `npm run bench -- [options]
   --incident        answer an operator's questions in the UI and in a shell, on an etcd of 1 GB behind a slow link, beside writers.
                     --only takes setting, restore, script, twice, three, writer, time-left, or command for those in a shell
   --window          time clicks, keystrokes and the start in Chromium, against a plain page, with 50,000 keys and a million.
-                    --only takes loopback, 100ms, start, key-first, key-click, key-arrow, edit, prefix, visit, return,
+                    --only takes loopback, 100ms, start, key-first, key-click, key-hover, key-arrow, edit, prefix, visit, return,
                     or one view, as in visit-leases or return-keys
   --production      time a restore, a list, a compaction and other large jobs on three nodes, beside a client
                     that renews leases. --only takes a size or a job, as in 50mb, restore or restore-500mb

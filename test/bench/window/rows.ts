@@ -9,6 +9,7 @@ export const ACTIONS = {
   'plain-click': 'the plain page: a click',
   'plain-start': 'the plain page: its start',
   'key-click': 'open a key by click',
+  'key-hover': 'open a key by click, after a hover',
   'key-arrow': 'open a key by arrow',
   edit: 'start editing',
   prefix: 'type a prefix, until its values are shown',

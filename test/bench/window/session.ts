@@ -174,14 +174,18 @@ class Session {
     const timed = this.#timed;
     const { record } = this.#scene;
     let key = this.#topKey;
-    const click = (): Promise<number> => {
+    const click = (hovers = false): Promise<number> => {
       const name = this.#control('key-row').locator(`[title="${keyOf(key)}"]`);
-      return timed.time(timed.click(name), openKey(key));
+      return timed.time(timed.click(name, hovers), openKey(key));
     };
     record('key-first', await click());
-    for (let i = 0; i < KEY_SAMPLES && this.#wants('key-click', 'key-arrow', 'edit'); i++) {
-      key += 3;
+    const samples = this.#wants('key-click', 'key-hover', 'key-arrow', 'edit') ? KEY_SAMPLES : 0;
+    for (let i = 0; i < samples; i++) {
+      // A click skips the cursor's next row, which has been read ahead.
+      key += 2;
       record('key-click', await click());
+      key += 2;
+      record('key-hover', await click(true));
       key += 1;
       record('key-arrow', await timed.time(timed.press('ArrowDown'), openKey(key)));
       if (!this.#wants('edit')) continue;

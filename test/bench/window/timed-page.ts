@@ -9,6 +9,8 @@ const VIEWPORT = { width: 1360, height: 860 };
 const TIMEOUT_MS = 30_000;
 /** The pause before each action. It outlasts every debounce, so that the action counts as a single input. */
 const REST_MS = 350;
+/** The time between pointing at a target and pressing it. */
+const HOVER_MS = 250;
 
 /** Prepares an input, such as by pointing at a button, and returns the function that sends it. */
 export type Input = () => Promise<() => Promise<void>>;
@@ -66,12 +68,13 @@ export class TimedPage {
   }
 
   /** Unlike a locator's own click, this runs none of Playwright's checks while the time is measured. */
-  click(target: Locator): Input {
+  click(target: Locator, hovers = false): Input {
     return async () => {
       const box = await target.boundingBox();
       if (box === null) throw new Error(`${target} is not visible`);
       const { mouse } = this.page;
       const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+      if (hovers) await mouse.move(x, y).then(() => sleep(HOVER_MS));
       return () => mouse.click(x, y);
     };
   }

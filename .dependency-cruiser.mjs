@@ -74,7 +74,16 @@ const FOLDERS = [
   [
     'src-main/services/',
     [...main('services/', 'supervisor/', 'remote/', 'certificates/', 'base/', 'proto/'), ...COMMON],
-    ['node:*', 'zod', 'yaml', 'fflate', 'js-yaml', 'csv-parse', '@msgpack/msgpack'],
+    [
+      'node:*',
+      'zod',
+      'yaml',
+      'fflate',
+      'js-yaml',
+      'csv-parse',
+      '@msgpack/msgpack',
+      '@exodus/bytes',
+    ],
   ],
   [
     'src-main/services/values/protobuf/',

@@ -1,5 +1,11 @@
 /** Turns bytes into text. Text is UTF-8 unless its byte order mark or the user says otherwise, and nothing is guessed. */
 
+/** The part of TextDecoder that reads a file. */
+export type Decoder = new (
+  encoding: string,
+  options: { fatal: boolean },
+) => { decode(piece?: Uint8Array, options?: { stream: boolean }): string };
+
 export class InvalidTextError extends Error {
   /** The first invalid line, counted from 1. */
   readonly line: number;
@@ -26,10 +32,13 @@ export function decodeText(bytes: Uint8Array): string {
 export function* decodePieces(
   open: () => Iterable<Uint8Array>,
   encoding: string,
+  Decoder: Decoder = TextDecoder,
 ): Generator<string> {
+  const createDecoder = () => new Decoder(encoding, { fatal: true });
   let validPieces = 0;
-  for (const text of decodeUntilInvalid(open(), encoding)) {
-    if (text === null) throw new InvalidTextError(lineOf(open(), validPieces, encoding), encoding);
+  for (const text of decodeUntilInvalid(open(), createDecoder())) {
+    if (text === null)
+      throw new InvalidTextError(lineOf(open(), validPieces, createDecoder()), encoding);
     validPieces++;
     yield text;
   }
@@ -38,9 +47,8 @@ export function* decodePieces(
 /** Yields null for the first invalid piece, or for an incomplete character at the end. */
 function* decodeUntilInvalid(
   pieces: Iterable<Uint8Array>,
-  encoding: string,
+  decoder: InstanceType<Decoder>,
 ): Generator<string | null> {
-  const decoder = new TextDecoder(encoding, { fatal: true });
   const decode = (piece?: Uint8Array) => {
     try {
       return decoder.decode(piece, { stream: piece !== undefined });
@@ -53,7 +61,11 @@ function* decodeUntilInvalid(
 }
 
 /** Finds the first invalid line. A decoder reports no position, so the invalid piece is decoded byte by byte. */
-function lineOf(pieces: Iterable<Uint8Array>, validPieces: number, encoding: string): number {
+function lineOf(
+  pieces: Iterable<Uint8Array>,
+  validPieces: number,
+  decoder: InstanceType<Decoder>,
+): number {
   const refined = function* () {
     let index = 0;
     for (const piece of pieces) {
@@ -62,7 +74,7 @@ function lineOf(pieces: Iterable<Uint8Array>, validPieces: number, encoding: str
     }
   };
   let [feeds, returns] = [0, 0];
-  for (const text of decodeUntilInvalid(refined(), encoding)) {
+  for (const text of decodeUntilInvalid(refined(), decoder)) {
     if (text === null) break;
     feeds += text.split('\n').length - 1;
     returns += text.split('\r').length - 1;

@@ -31,6 +31,10 @@ export const importsMessage = defineMessages('imports', {
     en: 'the file unpacks to more than {mib} MiB and {ratio} times its size; unpack it first',
     zh: '文件解压后超过 {mib} MiB 且为原大小的 {ratio} 倍以上，请先解压',
   },
+  tooManyRepeats: {
+    en: 'more than {max} entries repeat an earlier key; remove the duplicates',
+    zh: '超过 {max} 个条目重复了前面的键；请删除重复项',
+  },
   tooManyPackedLines: {
     en: 'the file unpacks to more than {ratio} lines for each of its bytes; unpack it and remove the empty lines',
     zh: '文件的每个字节解压后超过 {ratio} 行，请先解压并删除空行',

@@ -1,5 +1,6 @@
 /** Reports how a file of keys was read, for `keys import` and `keys diff`. */
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { shownName } from '#common/escapes.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import { questionText } from '#services/keys/files/detect/question-text.ts';
 import { describeFormat, notesOn } from '#services/keys/files/notes-text.ts';
@@ -12,8 +13,11 @@ export interface FileFlags {
   encoding?: ImportEncoding;
 }
 
+/** The name is absent or "-" for standard input. */
+type NamedFile = ReadFile & { name: string | undefined };
+
 /** Prints the format and the notes. Throws if the user must choose a reading, or if every entry has an error. */
-export function reportReading(file: ReadFile, done: 'written' | 'compared', output: Output): void {
+export function reportReading(file: NamedFile, done: 'written' | 'compared', output: Output): void {
   const { question, needsEncoding, count, faultCount } = file;
   if (question) {
     output.err(`Possible readings:\n${questionText(question, '--')}\n`);
@@ -34,13 +38,14 @@ export function reportReading(file: ReadFile, done: 'written' | 'compared', outp
   else output.err(`${[describeFormat(file), ...notesOn(file)].join('\n')}\n`);
 }
 
-export function invalidFile(file: ReadFile, hint: string): CodedError {
+export function invalidFile(file: NamedFile, hint: string): CodedError {
   return new CodedError('InvalidArgument', errorsOf(file), { hint });
 }
 
-export function errorsOf({ faults, faultCount }: ReadFile): string {
+export function errorsOf({ name = '-', faults, faultCount }: NamedFile): string {
   const listed = faults.map(({ line, message }) => `line ${line}: ${message}`).join('; ');
-  return `${listed}${faultCount > faults.length ? `; ${faultCount - faults.length} more` : ''}`;
+  const source = name === '-' ? '' : `${shownName(name)}, `;
+  return `${source}${listed}${faultCount > faults.length ? `; ${faultCount - faults.length} more` : ''}`;
 }
 
 export function unreadable(error: unknown): never {

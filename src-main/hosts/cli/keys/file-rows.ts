@@ -57,7 +57,7 @@ export function withFileRows<T>(
       }
     }
     async function scanFile(): Promise<FileScan> {
-      const read = await reading;
+      const read = { ...(await reading), name: file };
       reportReading(read, 'compared', output);
       if (read.faultCount > 0) throw invalidFile(read, 'nothing was compared; correct the file');
       const mismatch = await findMismatch({ ...read, path: to }, prefix);

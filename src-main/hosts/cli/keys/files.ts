@@ -109,7 +109,7 @@ async function importStaged(
   const [prefix, listsAll] = [parseArgument(flags.to ?? '', flags), listsAllKeys(flags)];
   const reading = { ...request, prefix, encoding, listsAll };
   const check = await readPreview(target, 'keys.importCheck', reading, output);
-  requireImportable(check, prefix, flags, output);
+  requireImportable(check, fileName, prefix, flags, output);
   const { writes, deletes, kept, extra, revision } = check;
   output.err(noticesOf('import', check, flags));
   if (extra?.leased)
@@ -139,12 +139,13 @@ async function importStaged(
 /** Reports how the file was read. Throws if the file or a prefix looks like a mistake. */
 function requireImportable(
   check: ImportCheck,
+  name: string | undefined,
   prefix: Uint8Array,
   flags: ImportFlags,
   output: Output,
 ): void {
   const { total: count, faults, faultCount, folder, mismatch, extra } = check;
-  const file = { ...(check.file as ImportedFile), count, faults, faultCount };
+  const file = { ...(check.file as ImportedFile), count, faults, faultCount, name };
   reportReading(file, 'written', output);
   if (faultCount > 0) {
     const step = folder ? 'correct the file' : 'add --skip-errors to import the valid entries';

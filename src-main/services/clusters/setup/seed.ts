@@ -7,6 +7,7 @@ import { formatOf, HEAD_BYTES } from '#common/snapshots/formats.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
 import type { ImportedFile } from '#contract/keys/transfer.ts';
 import { failuresMessage } from '#messages/failures.ts';
+import { loadDecoder } from '../../keys/files/decoder.ts';
 import { questionText } from '../../keys/files/detect/question-text.ts';
 import { readKeyFile } from '../../keys/files/read-file.ts';
 import { readStaged } from '../../keys/files/staged-entries.ts';
@@ -75,7 +76,8 @@ export async function prepareSeed(
     encoding,
     prefix: new Uint8Array(),
   };
-  const { faults, faultCount: _, count: __, ...file } = readKeyFile(job, () => {});
+  const Decoder = await loadDecoder(encoding);
+  const { faults, faultCount: _, count: __, ...file } = readKeyFile(job, () => {}, Decoder);
   const { question } = file;
   if (question !== undefined) {
     const readings = questionText(question, '--seed-');

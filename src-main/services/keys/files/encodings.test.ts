@@ -93,3 +93,12 @@ it('quotes the part of a long value that depends on the encoding, but no passwor
   const { example } = readIn('windows-1252', encoded(text, 'windows-1252'));
   expect(example).toMatch(/^NOTE = …[ab ]+Köln[ c]+…$/);
 });
+
+it.each<[ImportEncoding, string, string]>([
+  ['euc-kr', '8c63b9e6b0a2c7cf', '똠방각하'],
+  ['euc-kr', 'a2e6', '€'],
+  ['big5', 'b260a4f496f5', '深水埗'],
+])('reads the extensions of %s, as Windows and browsers do: %s', (encoding, hex, text) => {
+  const content = Buffer.concat([Buffer.from('NAME='), Buffer.from(hex, 'hex')]);
+  expect(pairs(readIn(encoding, content))).toEqual([['NAME', text]]);
+});

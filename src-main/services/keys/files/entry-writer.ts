@@ -1,10 +1,13 @@
 import { hash } from 'node:crypto';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { type ImportError, MAX_IMPORT_SAMPLE } from '#contract/keys/transfer.ts';
+import { importsMessage } from '#messages/imports.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { leaseToHex } from '../../shared/ids.ts';
 import { asText } from './as-text.ts';
 import type { ParsedEntry } from './entry.ts';
+import { MAX_REPEATED_KEYS } from './limits.ts';
+import { ParseError } from './parse-error.ts';
 
 const PIECE_BYTES = 256 * 1024;
 /** The amount of text that is sorted in memory at a time. */
@@ -24,12 +27,14 @@ export class EntryWriter {
   readonly #seen = new Map<string, number>();
   #run: { name: string; line: string }[] = [];
   #chars = 0;
+  #repeats = 0;
 
   constructor(path: string, prefix: Buffer) {
     this.#file = openSync(path, 'wx', 0o600);
     this.#prefix = prefix;
   }
 
+  /** Throws ParseError if too many keys are repeated. */
   add(one: ParsedEntry): void {
     if ('message' in one) {
       this.#addError(one);
@@ -39,6 +44,12 @@ export class EntryWriter {
     const name = key.toString('latin1');
     const id = hash('sha1', key, 'binary').slice(0, 8);
     const checksum = hash('sha1', one.value, 'buffer').readInt32BE() ^ Number(one.isLeased);
+    if (this.#seen.has(id) && ++this.#repeats > MAX_REPEATED_KEYS) {
+      throw new ParseError(
+        one.line,
+        importsMessage('tooManyRepeats', { max: MAX_REPEATED_KEYS }).text,
+      );
+    }
     // A repeated line is no error unless it contradicts the first.
     if (this.#seen.get(id) === checksum) return;
     if (this.#seen.has(id)) {

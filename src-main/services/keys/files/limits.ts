@@ -6,6 +6,8 @@ export const MAX_PIECE_MIB = 16;
 export const MAX_PIECE_CHARS = MAX_PIECE_MIB * MIB;
 /** A quoted .env value. Its lines are kept until the quote closes, and each costs far more than its characters. */
 export const MAX_QUOTED_LINES = 200_000;
+/** The entries that repeat an earlier key. A file that does so without end would otherwise take hours. */
+export const MAX_REPEATED_KEYS = 100_000;
 /** The nesting of JSON and YAML. */
 export const MAX_DEPTH = 100;
 /** What the aliases of one YAML file may expand to. */

@@ -1,5 +1,6 @@
 /** Converts a key file of any supported format to validated JSON Lines. */
 import { closeSync, openSync, readSync } from 'node:fs';
+import type { Decoder } from '#base/text-encoding.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
 import type { ImportError, ImportedFile } from '#contract/keys/transfer.ts';
 import { exportsMessage } from '#messages/exports.ts';
@@ -42,8 +43,12 @@ export interface ReadFile extends ImportedFile {
 
 type Found = Omit<ImportedFile, keyof ReturnType<Notes['summary']>>;
 
-/** Parses `job.from` into `job.to`. `onRead` receives the number of bytes read so far. */
-export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): ReadFile {
+/** Parses `job.from` into `job.to`. `onRead` receives the number of bytes read so far. A legacy encoding needs `loadDecoder`. */
+export function readKeyFile(
+  job: ReadingJob,
+  onRead: (bytes: number) => void,
+  Decoder?: Decoder,
+): ReadFile {
   const writer = new EntryWriter(job.to, Buffer.from(job.prefix));
   const notes = new Notes();
   const found: Found = {
@@ -61,13 +66,13 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
   // All passes share one descriptor, because many of them stop before the end of the file.
   const source = openSync(job.from, 'r');
   try {
-    const file = openText(() => piecesOf(source, onRead), job.encoding);
+    const file = openText(() => piecesOf(source, onRead), job.encoding, Decoder);
     [found.encoding, found.isPacked] = [file.encoding, file.isPacked];
     if (isDecodedExport(file.head)) {
       throw new ParseError(1, exportsMessage('decodedNotImportable').text);
     }
     const known = job.format ?? (isNamedExport(file, job.fileName) ? 'workbench' : null);
-    choice = known === null ? detect(file, notes) : { format: known };
+    choice = known === null ? detect(file, job.fileName, notes) : { format: known };
     const { format } = choice;
     [found.format, found.question] = [format, choice.question];
     detector = new KeysOnlyDetector(format === 'lines');
@@ -107,8 +112,8 @@ export function readKeyFile(job: ReadingJob, onRead: (bytes: number) => void): R
 }
 
 /** Chooses the format, and notes the likely mistakes in a file of that format. Throws ParseError. */
-function detect(file: TextFile, notes: Notes): FormatChoice {
-  const choice = chooseFormat(file);
+function detect(file: TextFile, fileName: string | undefined, notes: Notes): FormatChoice {
+  const choice = chooseFormat(file, fileName);
   const { format, question } = choice;
   if (format === 'jsonl' && question === undefined && mayHaveBase64Values(file)) {
     notes.warnings.add(importsMessage('mayBeBase64').text);

@@ -207,7 +207,7 @@ function entryOf(
     return { line, message: importsMessage('rowTooWide', { n, max }).text };
   if (dbx !== null) return dbxRowEntry(row, dbx);
   const [key = '', value] = [columns.key, columns.value].map(
-    (at) => cells[at] && textOf(cells[at]),
+    (at) => cells[at] && textOf(cells[at], columns.base64 !== -1),
   );
   if (value === undefined) return { line, message: keysMessage('pairExpected').text };
   const entry = textEntry(line, key, value);
@@ -229,7 +229,8 @@ function entryOf(
   return mark === undefined ? decoded : withLeaseId({ ...decoded, isLeased: true }, id);
 }
 
-/** Removes the apostrophe that escapes a formula. */
-function textOf(cell: string): string {
-  return cell.startsWith("'") && isFormula(cell) ? cell.slice(1) : cell;
+/** Removes the apostrophe that escapes a formula. Our export has a CR only in base64, so any other is a converted line ending. */
+function textOf(cell: string, isExport: boolean): string {
+  const text = isExport ? cell.replace(/\r\n?/g, '\n') : cell;
+  return text.startsWith("'") && isFormula(text) ? text.slice(1) : text;
 }

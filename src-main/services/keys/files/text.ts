@@ -1,5 +1,10 @@
 /** Opens a file as text, also if it is compressed. */
-import { decodePieces, InvalidTextError, markedEncoding } from '#base/text-encoding.ts';
+import {
+  type Decoder,
+  decodePieces,
+  InvalidTextError,
+  markedEncoding,
+} from '#base/text-encoding.ts';
 import type { ImportEncoding } from '#contract/keys/file-formats.ts';
 import type { ImportedFile } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
@@ -27,7 +32,7 @@ const HEAD_CHARS = 64 * 1024;
  * Opens a file in the encoding of its byte order mark, or else in the given one or UTF-8. Each call of `open` must read
  * the file from the start. Throws ParseError, also for invalid text at the very end, so that no part is imported.
  */
-export function openText(open: () => Pieces, given?: ImportEncoding): TextFile {
+export function openText(open: () => Pieces, given?: ImportEncoding, Decoder?: Decoder): TextFile {
   const { isPacked } = unpack(open());
   const bytes = () => unpack(open()).pieces;
   // Reading it all now rejects a damaged or oversized archive before any slow decoding or parsing.
@@ -35,7 +40,7 @@ export function openText(open: () => Pieces, given?: ImportEncoding): TextFile {
   const marked = markedEncoding(beginningOf(bytes(), 3).start);
   const stated = marked ?? given;
   const encoding = stated ?? 'utf-8';
-  const text = () => decodePieces(bytes, encoding);
+  const text = () => decodePieces(bytes, encoding, Decoder);
   const invalid = findInvalid(text(), stated?.startsWith('utf-') === true);
   if (invalid === null) return { ...withLineFeeds(text), encoding, isPacked };
   const { line, isZero } = invalid;

@@ -20,11 +20,25 @@ export interface FormatChoice {
   questionOnError?: () => ImportQuestion;
 }
 
-/** Throws ParseError. */
-export function chooseFormat(file: TextFile): FormatChoice {
-  const { formats, hasEvidence } = formatsOf(file);
+/** The names of the files of a format. */
+const FILE_NAMES: Partial<Record<ImportFormat, RegExp>> = {
+  properties: /\.properties$/i,
+  env: /\.env$|(?:^|[/\\])\.env\.[\w.-]+$/i,
+  yaml: /\.ya?ml$/i,
+  csv: /\.[ct]sv$/i,
+  rows: /\.[ct]sv$/i,
+};
+
+/** A name that states one of the possible formats decides between them. Throws ParseError. */
+export function chooseFormat(file: TextFile, fileName = ''): FormatChoice {
+  const { formats: possible, hasEvidence } = formatsOf(file);
+  const named = possible.filter((format) =>
+    FILE_NAMES[format]?.test(fileName.replace(/\.gz$/i, '')),
+  );
+  const formats = named.length > 0 ? named : possible;
   const fitsFile = (format: ImportFormat) => fits(file, format);
-  if (!hasEvidence) {
+  // The name of a table shows neither its header nor the meaning of its columns.
+  if (!hasEvidence && (named.length === 0 || named.includes('rows'))) {
     const withKeys = formats.filter(fitsFile).filter((one) => !entriesOf(file, one).next().done);
     return ask(file, distinct(file, withKeys));
   }

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { TextDecoder as WebDecoder } from '@exodus/bytes/encoding.js';
 import { type ReadFile, type ReadingJob, readKeyFile } from '../read-file.ts';
 
 interface StagedKey {
@@ -16,7 +17,7 @@ export function read(
   content: string | Buffer,
   format: ReadingJob['format'] = null,
   prefix = '',
-  options: Pick<ReadingJob, 'encoding'> = {},
+  options: Pick<ReadingJob, 'encoding' | 'fileName'> = {},
 ): ReadFile & { keys: StagedKey[] } {
   const folder = mkdtempSync(join(tmpdir(), 'raftdeck-key-files-'));
   try {
@@ -25,6 +26,7 @@ export function read(
     const found = readKeyFile(
       { from, to, format, prefix: Buffer.from(prefix), ...options },
       () => {},
+      options.encoding && WebDecoder,
     );
     const lines = readFileSync(to, 'utf8').split('\n').filter(Boolean);
     if (lines.length !== found.count)

@@ -2,6 +2,7 @@
  * The entry point. It stays small, so that the shell's code, the expected view's code and the connection all load at the
  * same time.
  */
+import './require-browser.ts';
 import '../styles/index.ts';
 import { socketUrl } from '#api/socket-url.ts';
 import { expectedView } from './expected-view.ts';

@@ -1,5 +1,6 @@
 import { inFull } from '../support/full.ts';
 import { expect, goTo, healthy, screenshots, test } from './fixtures.ts';
+import { electronOf } from './hosts.ts';
 
 /** The test injects a bug into the built chunk of the leases view, so that its first run throws. */
 const CHUNK = /\/assets\/.*\.js$/;
@@ -46,4 +47,15 @@ test('a reload keeps the current view', inFull, async ({ page }) => {
   await healthy(page);
   expect(page.url()).toBe(before);
   await expect(page.getByTestId('nav-storage')).toHaveAttribute('aria-current', 'page');
+});
+
+test('a browser that is too old gets the minimum versions', async ({ page }) => {
+  test.skip(electronOf(page) !== undefined, 'Electron brings its own browser');
+  const old = await page.context().newPage();
+  await old.addInitScript(`for (const { prototype } of [Map, WeakMap]) {
+    delete prototype.getOrInsert;
+    delete prototype.getOrInsertComputed;
+  }`);
+  await old.goto(page.url());
+  await expect(old.locator('body')).toHaveText(/^This browser is too old.*Chrome 145.*26\.2\.$/);
 });

@@ -59,6 +59,8 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/test-tools
+        with:
+          part: ${{ matrix.part }}
       - run: npm ci
       - run: npm run test:all -- ${{ matrix.part }} --require-programs
       - uses: actions/upload-artifact@v4

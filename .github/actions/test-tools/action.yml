@@ -1,5 +1,9 @@
 name: Test tools
 description: Prepares a Debian container for the tests that run real servers.
+inputs:
+  part:
+    description: Distinguishes the caches of the jobs of one matrix, which share their name.
+    default: all
 runs:
   using: composite
   steps:
@@ -24,4 +28,4 @@ runs:
         path: |
           ~/.cache/raftdeck/etcd
           ~/.cache/raftdeck/kine-*
-        key: servers-${{ github.job }}-${{ hashFiles('test/support/etcd-versions.ts', 'test/support/kine.ts') }}
+        key: servers-${{ github.job }}-${{ inputs.part }}-${{ hashFiles('test/support/etcd-versions.ts', 'test/support/kine.ts') }}

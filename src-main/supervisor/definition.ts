@@ -183,6 +183,8 @@ export const clusterDefinitionSchema = z
     reportDuplicates(context, 'port', 'port', definition.nodes, (n) => [n.clientPort, n.peerPort]);
   });
 
+const HTTP_API_FLAG = /^--enable-(?:grpc-gateway|v2)(?!=(?:0|f|false)$)(?:=|$)/i;
+
 export type ClusterDefinition = z.infer<typeof clusterDefinitionSchema>;
 export type NodeDefinition = z.infer<typeof nodeSchema>;
 export type Engine = z.infer<typeof engineSchema>;
@@ -256,7 +258,7 @@ export function composeDefinition(options: NewCluster): ClusterDefinition {
     dataDir: `nodes/n${i + 1}/data`,
     ...(options.secure === true ? { secure: true } : {}),
   }));
-  return checkDefinition({
+  return checkNewDefinition({
     schemaVersion: SCHEMA_VERSION,
     id: options.id,
     name: options.name,
@@ -286,6 +288,21 @@ export function newToken(id: string): string {
 
 export function portsOf({ nodes }: Pick<ClusterDefinition, 'nodes'>): number[] {
   return nodes.flatMap(({ clientPort, peerPort }) => [clientPort, peerPort]);
+}
+
+/** Returns whether a user's flag would let web pages reach an etcd binary on an opened address. */
+export function opensToPages({ engine, clientHost }: ClusterDefinition, flag: string): boolean {
+  return engine.kind === 'binary' && clientHost !== undefined && HTTP_API_FLAG.test(flag);
+}
+
+/** Also refuses the flags that `opensToPages`. A stored definition with those still opens, and its nodes start without them. */
+export function checkNewDefinition(value: unknown): ClusterDefinition {
+  const definition = checkDefinition(value);
+  if (!definition.flags?.some((flag) => opensToPages(definition, flag))) return definition;
+  throw new CodedError<SupervisorErrorCode>(
+    'DefinitionInvalid',
+    clientHostMessage('etcdServesPages'),
+  );
 }
 
 /** Throws DefinitionInvalid with the first validation error. */

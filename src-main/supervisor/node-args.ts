@@ -3,7 +3,7 @@ import { CONTROL_FLAG } from '#base/node-control.ts';
 import { advertisedUrl } from '#common/clusters/client-host.ts';
 import { certificateFiles } from './certificates.ts';
 import { listenUrls, protectionFlags, serverNames, WHITELIST_FLAG } from './client-host.ts';
-import type { ClusterDefinition, NodeDefinition } from './definition.ts';
+import { type ClusterDefinition, type NodeDefinition, opensToPages } from './definition.ts';
 import { clientUrl, hasSecurePeers, type NodePaths, peerUrl } from './layout.ts';
 import { CORS_FLAG, newOrigin } from './server-identity.ts';
 
@@ -47,8 +47,10 @@ export function nodeArgs(
 }
 
 /** These come last, so that they override the defaults. A user's list keeps the entries that the app and containers need. */
-function userArgs({ flags = [], clientHost }: ClusterDefinition, origins: string[]): string[] {
-  return flags.map((flag) => {
+function userArgs(cluster: ClusterDefinition, origins: string[]): string[] {
+  const { flags = [], clientHost } = cluster;
+  const allowed = flags.filter((flag) => !opensToPages(cluster, flag));
+  return allowed.map((flag) => {
     if (flag.startsWith(`${WHITELIST_FLAG}=`)) return [flag, ...serverNames(clientHost)].join();
     return ORIGIN_LIST.test(flag) ? [flag, ...origins].join() : flag;
   });

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { composeDefinition } from './definition.ts';
 import { fittingQuota } from './limits.ts';
+import { nodeArgs } from './node-args.ts';
 import { droppedFlags, quotaOf, settingsOfFlags, withSetup } from './setup.ts';
 
 const GIB = 1024 ** 3;
@@ -115,3 +116,21 @@ it.each([
   const after = withSetup(before, { flags: [`auto-compaction-retention=${retention}`] });
   expect(after.autoCompaction).toEqual({ mode, retention });
 });
+
+it.each(['--enable-grpc-gateway=true', '--enable-grpc-gateway', '--enable-v2=1'])(
+  'keeps %s from an etcd binary on an opened address',
+  (flag) => {
+    const clientHost = { name: 'host.docker.internal', address: '172.17.0.1' };
+    const etcd = { ...dev, engine: { kind: 'binary', path: '/bin/etcd' } as const };
+    const opened = { ...etcd, clientHost };
+    expect(() => withSetup(opened, { flags: [flag] })).toThrow('requests from any web page');
+    expect(() =>
+      composeDefinition({ ...opened, nodes: 1, basePort: 24_790, flags: [flag] }),
+    ).toThrow('requests from any web page');
+    expect(withSetup(etcd, { flags: [flag] }).flags).toEqual([flag]);
+    expect(withSetup(opened, { flags: ['--enable-v2=false'] }).flags).toHaveLength(1);
+    const paths = { clusterDir: '/c', dataDir: '/d', logFile: '/l' };
+    const stored = { ...opened, flags: [flag] };
+    expect(nodeArgs(stored, dev.nodes[0] as never, paths as never)).not.toContain(flag);
+  },
+);

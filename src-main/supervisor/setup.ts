@@ -8,7 +8,7 @@ import { supervisorMessage } from '#messages/supervisor.ts';
 import { isSecure } from './certificates.ts';
 import {
   type ClusterDefinition,
-  checkDefinition,
+  checkNewDefinition,
   MAX_PORT,
   type NodeDefinition,
 } from './definition.ts';
@@ -123,7 +123,7 @@ export function readFlags(
 export function withSetup(definition: ClusterDefinition, change: SetupChange): ClusterDefinition {
   const { quotaBytes } = change;
   const flags = change.flags ?? definition.flags ?? [];
-  const changed = checkDefinition({
+  const changed = checkNewDefinition({
     ...definition,
     nodes: onPort(definition.nodes, change.port),
     quotaBytes: quotaBytes ?? definition.quotaBytes,

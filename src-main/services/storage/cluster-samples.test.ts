@@ -45,6 +45,14 @@ test('leaves a response that spans a sleep out of the plot', () => {
   expect(samples.after(0).map(({ dbSizeBytes }) => dbSizeBytes)).toEqual([10, 90]);
 });
 
+test('forecasts nothing once the alarm is raised, although the file is below its quota', () => {
+  const samples = new ClusterSamples(UNKNOWN);
+  const at = (second: number) => overview(1_000 * second, 1e6 * second);
+  for (let second = 0; second <= 98; second += 2) samples.record(at(second));
+  expect(nearMs(samples.forecast(at(98).nodes))).not.toBeNull();
+  expect(samples.forecast(at(98).nodes, ['NOSPACE'])).toEqual({ kind: 'full' });
+});
+
 /** Records these sizes every two seconds, and returns the kind of forecast in each minute after the first. */
 function forecasts(
   minutes: number,

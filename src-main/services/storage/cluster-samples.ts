@@ -71,12 +71,14 @@ export class ClusterSamples {
     this.#manualCompactionAtMs = atMs;
   }
 
-  forecast(nodes: readonly NodeView[]): Forecast {
+  forecast(nodes: readonly NodeView[], alarms: readonly string[] = []): Forecast {
     const limitBytes = forecastLimitBytes(nodes);
     if (this.#cached?.limitBytes !== limitBytes) {
       this.#cached = { limitBytes, forecast: this.#forecast(limitBytes) };
     }
-    return this.#cached.forecast;
+    // The write that raises the alarm is rejected, so a full database may stay below its quota.
+    const isFull = this.#cached.forecast.kind === 'hits' && alarms.includes('NOSPACE');
+    return isFull ? { kind: 'full' } : this.#cached.forecast;
   }
 
   /** Shortly after a member's file was rewritten, a warning needs growth since then, because the sizes jump without writes. */

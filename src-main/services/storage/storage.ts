@@ -9,7 +9,7 @@ import type { CallOutput, CallParsed } from '#contract/calls.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { AutoCompaction, RevisionAt } from '#contract/storage/storage.ts';
-import type { Forecast, StorageMember, StorageView } from '#contract/storage/view.ts';
+import type { StorageMember, StorageView } from '#contract/storage/view.ts';
 import { featuresMessage } from '#messages/features.ts';
 import { storageMessage } from '#messages/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -316,8 +316,7 @@ export class StorageInspector implements Disposable {
   }
 
   /** Keeps the quota warning up to date, whether or not a view shows the storage. */
-  #checkQuota(overview: ClusterOverview): void {
-    const { cluster, nodes } = overview;
+  #checkQuota({ cluster, nodes }: ClusterOverview): void {
     const sizeBytes = Math.max(0, ...nodes.map(({ dbSizeBytes }) => dbSizeBytes ?? 0));
     // After a defragmentation, the view must not advise from the old size until the next round.
     const hasShrunk = sizeBytes > 0 && sizeBytes < this.#largestBytes;
@@ -328,7 +327,7 @@ export class StorageInspector implements Disposable {
     const [fullest] = nodes
       .filter(({ quotaBytes }) => quotaBytes !== null)
       .sort((a, b) => shareOf(b) - shareOf(a));
-    const forecast = this.#forecast(overview);
+    const forecast = this.samples.forecast(nodes, cluster.alarms);
     const isWatched =
       can(cluster, 'maintenance') && (sizeBytes >= MIN_WARNED_BYTES || nearMs(forecast) !== null);
     this.#monitor.setQuotaWarning(
@@ -338,17 +337,14 @@ export class StorageInspector implements Disposable {
     );
   }
 
-  /** The write that raises the alarm is rejected, so a full database may stay below its quota. */
-  #forecast({ cluster, nodes }: ClusterOverview): Forecast {
-    const forecast = this.samples.forecast(nodes);
-    const isFull = forecast.kind === 'hits' && cluster.alarms.includes('NOSPACE');
-    return isFull ? { kind: 'full' } : forecast;
-  }
-
   /** Only the plan for a filling database needs it, and every change causes a new diagnosis. */
   #reportGrowth(overview: ClusterOverview): void {
     const evidence = overview.cluster.quotaWarning && {
-      ...growthEvidence(overview, this.#forecast(overview), this.writes.recent()),
+      ...growthEvidence(
+        overview,
+        this.samples.forecast(overview.nodes, overview.cluster.alarms),
+        this.writes.recent(),
+      ),
       isReclaimFutile: futileBytes(this.#view(overview), this.usage.lastScan, true) !== null,
     };
     this.#monitor.setGrowth(evidence);
@@ -457,7 +453,7 @@ export class StorageInspector implements Disposable {
         name: nodes.find(({ memberId }) => memberId === alarm.memberId)?.name ?? alarm.memberId,
       })),
       samples: this.samples.after(0),
-      forecast: this.#forecast(overview),
+      forecast: this.samples.forecast(nodes, cluster.alarms),
       unreachable: nodes.filter((node) => node.dbSizeBytes === null).map(unreachableReason),
       defragNeedsRoom: this.#defragNeedsRoom,
       isInUseStale: this.#isInUseStale(bounds, overview),

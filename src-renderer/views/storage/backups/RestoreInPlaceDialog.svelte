@@ -32,11 +32,11 @@ const dataDirWords = $derived(
 </script>
 
 <Dialog open title={w('inPlaceTitle')} width="720px" testid="in-place-dialog" {onclose}>
-  <div class="vstack">
-    <BackupFile bind:backup {client} {cluster} {proposed} />
-    {#if backup !== null}
-      <!-- A new token gives the restored cluster a new ID, so that a surviving old member cannot join it. -->
-      {@const commands = restoreCommands(backup, backup.path, { token: `restored-${backup.modifiedMs}`, bumpsRevision })}
+  <BackupFile bind:backup {client} {cluster} {proposed} />
+  {#if backup !== null}
+    <!-- A new token gives the restored cluster a new ID, so that a surviving old member cannot join it. -->
+    {@const commands = restoreCommands(backup, backup.path, { token: `restored-${backup.modifiedMs}`, bumpsRevision })}
+    <div class="vstack">
       {#if commands.length > 0}
         <p class="sm dim">
           {w('restoreSteps')}
@@ -58,8 +58,8 @@ const dataDirWords = $derived(
       {/if}
       <p class="sm dim">{w('restoreLocal')}</p>
       <CommandLine command={inShell({ words: ['raftdeck', 'clusters', 'restore', backup.path, 'restored', ...dataDirWords] })} />
-    {/if}
-  </div>
+    </div>
+  {/if}
   {#snippet footer()}
     <Button kbd="Esc" onclick={onclose}>{t('common.close')}</Button>
   {/snippet}

@@ -1,11 +1,9 @@
 <!-- Restores a backup into a local cluster, by resetting the cluster from the file. -->
 <script lang="ts">
 import type { ContractClient } from '#api/client.ts';
-import CommandLine from '#components/commands/CommandLine.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import BackupFile, { type VerifiedBackup } from './BackupFile.svelte';
@@ -57,8 +55,4 @@ async function submit(): Promise<void> {
 >
   <BackupFile bind:backup {client} {cluster} {proposed} />
   <Checkbox bind:checked={raiseRevision}>{w('bump')}</Checkbox>
-  {#if backup !== null && backup.alarms.length > 0}
-    <p class="sm t-warn">{w('alarms', { alarms: backup.alarms.join(', ') })}</p>
-    <CommandLine command={etcdctl(cluster, 'alarm', 'disarm')} />
-  {/if}
 </FormDialog>

@@ -189,6 +189,14 @@ export const remoteMessage = defineMessages('remote', {
     en: "Check the host name and this machine's DNS settings.",
     zh: '请检查主机名和本机的 DNS 设置。',
   },
+  certificateRequired: {
+    en: '{endpoint} requires a client certificate that it trusts',
+    zh: '{endpoint} 需要受其信任的客户端证书',
+  },
+  certificateRequiredHint: {
+    en: 'Add a certificate and its key to the connection, or pass --cert FILE --key FILE to a command.',
+    zh: '请为该连接添加证书及其私钥，或为命令传入 --cert FILE --key FILE。',
+  },
   tlsFailed: {
     en: 'the TLS connection to {endpoint} failed: {details}',
     zh: '与 {endpoint} 的 TLS 连接失败：{details}',

@@ -318,6 +318,15 @@ const RULES: readonly Rule[] = [
   },
   {
     status: GrpcStatus.UNAVAILABLE,
+    details: /alert.(?:certificate.required|bad.certificate)/i,
+    code: 'Unavailable',
+    outcome: 'unsent',
+    elsewhere: true,
+    message: ({ endpoint }) => remoteMessage('certificateRequired', { endpoint }),
+    hint: remoteMessage('certificateRequiredHint'),
+  },
+  {
+    status: GrpcStatus.UNAVAILABLE,
     details: /wrong version number|packet length too long|EPROTO|SSL routines|certificate|CERT_/i,
     code: 'Unavailable',
     outcome: 'unsent',

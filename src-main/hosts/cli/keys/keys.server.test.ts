@@ -398,6 +398,9 @@ describe.runIf(hasEtcd && hasOpenssl)('an address with TLS', () => {
     expect((await list(url, ...trusted)).stderr).toContain(
       `${address} requires a client certificate`,
     );
+    await result('put', '/copied', 'v');
+    const copy = await keys('copy', '/copied', '--to-endpoints', url, '--to-cacert', authority.ca);
+    expect(copy.stderr).toMatch(/requires a client certificate.*--to-cert/s);
     const own = ['--cert', client.cert, '--key', client.key];
     expect(await list(url, ...trusted, ...own)).toMatchObject({ code: 0, stderr: '' });
     const locked = join(dir, 'locked.key');

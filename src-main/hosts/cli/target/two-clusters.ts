@@ -78,7 +78,7 @@ export function withOnlyCluster<T>(
 function addSecondFlags(error: unknown): never {
   const isFailure = error instanceof CodedError && !(error instanceof UsageError);
   if (!isFailure || !FIRST_CREDENTIALS.test(error.hint ?? '')) throw error;
-  const hint = `${error.hint}; for the second cluster, use --to-user, --to-cacert, --to-cert and --to-key instead`;
+  const hint = `${String(error.hint).replace(/\.$/, '')}; for the second cluster, use --to-user, --to-cacert, --to-cert and --to-key instead`;
   throw new CodedError(error.code, error.message, { cause: error, hint });
 }
 

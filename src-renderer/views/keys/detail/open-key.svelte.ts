@@ -7,7 +7,7 @@ import type { EarlyRead } from './read-ahead.ts';
 import { SeenKeys } from './seen-keys.ts';
 
 /** The previous key stays, with its name, for at most this long while the next one is read. */
-export const HOLD_MS = 150;
+const HOLD_MS = 150;
 
 export type OpenState =
   | { kind: 'none' }

@@ -4,7 +4,7 @@ import { Scheduler } from '#lib/scheduler.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 
 /** The pointer must rest on a row for this long, so that the rows that it only crosses are not read. */
-export const HOVER_MS = 50;
+const HOVER_MS = 50;
 
 interface List {
   /** Returns the index of the row whose key is open or about to be, or -1. */

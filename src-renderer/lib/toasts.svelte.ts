@@ -81,6 +81,11 @@ export class Toasts {
     return id;
   }
 
+  /** Closes the success toast, whose Undo or Redo would no longer concern the last change. */
+  closeDone(): void {
+    for (const id of [...this.#timers.keys()]) this.close(id);
+  }
+
   close(id: number): void {
     clearTimeout(this.#timers.get(id));
     this.#timers.delete(id);
@@ -93,7 +98,7 @@ export class Toasts {
     const kept = this.#list
       .filter((other) => other.kind !== 'done' && !saysSame(other, toast))
       .slice(-(MAX_TOASTS - 1));
-    for (const shown of [...this.#timers.keys()]) this.close(shown);
+    this.closeDone();
     this.#list = [...kept, toast];
     return id;
   }

@@ -6,7 +6,7 @@ import Button from '#components/controls/Button.svelte';
 import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
 import type { ClientSettings } from '#contract/clusters/summary.ts';
 import { typedBytes } from '#lib/bytes.ts';
-import { useMessages } from '#lib/context.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { formatClockMs } from '#lib/format.ts';
 import { commandChoice } from '../detail/command-choice.ts';
 import CompareRows from './CompareRows.svelte';
@@ -30,6 +30,7 @@ interface Props {
 
 const { client, clusterId, recent, draft, clientSettings, refusal, onclose }: Props = $props();
 const w = useMessages(keysTxnMessages);
+const { toasts } = useApp();
 // svelte-ignore state_referenced_locally (these props never change)
 const run = new TxnRun(client, clusterId, recent);
 let tried = $state(false);
@@ -56,7 +57,9 @@ function add({ currentTarget: button }: MouseEvent, make: () => void): void {
 function submit(event: SubmitEvent): void {
   event.preventDefault();
   tried = true;
-  if (refusal === null) void run.run(draft);
+  if (refusal !== null) return;
+  toasts.closeDone();
+  void run.run(draft);
 }
 
 function onkeydown(event: KeyboardEvent): void {

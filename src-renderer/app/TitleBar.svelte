@@ -252,6 +252,12 @@ $effect(() => {
     color: var(--fg-3);
     white-space: nowrap;
   }
+  /* The name of a problem needs the space more. */
+  @media (max-width: 1200px) {
+    .right:is(.warn, .danger) + .latency {
+      display: none;
+    }
+  }
   .right :global(svg) {
     flex: none;
   }

@@ -27,6 +27,8 @@ test.each([
   ['a/1/url a/2/url b/1/url', ['a/ 2', 'b/ 1']],
   ['a/1 b/1 c/1', [' 3']],
   ['admin api/1 api/2 cdn db', [' null', 'api/ 2', ' null']],
+  ['a/ a/1 b/ c/ c/1', ['a/ 2', 'b/ 1', 'c/ 2']],
+  ['a/ b/ c/', [' 3']],
   ['a/1 a/2 b c/', ['a/ 2', ' null']],
 ])('counts the instances of each service in %s', (names, expected) => {
   const folder = '/services/';

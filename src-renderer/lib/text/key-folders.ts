@@ -62,7 +62,7 @@ function singleFolders(
         const key = keys[row] ?? '';
         const own = key.split(separator, depth).join(separator).length + separator.length;
         const isRelated = sharedWithPrevious(row) > separator.length;
-        if (!isRelated || own >= key.length || own <= (deepest[row] ?? 0)) break;
+        if (!isRelated || own > key.length || own <= (deepest[row] ?? 0)) break;
         lengths.set(row, Math.max(own, lengths.get(row) ?? 0));
       }
     }

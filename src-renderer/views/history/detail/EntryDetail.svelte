@@ -23,7 +23,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyChange } from '#contract/history/history.ts';
 import { useAccess } from '#lib/access.svelte.ts';
-import { displayBytes, displayShort } from '#lib/bytes.ts';
+import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatDateTime } from '#lib/format.ts';
 import { groupAt, groupByFolder } from '#lib/text/key-folders.ts';
@@ -182,8 +182,12 @@ function revertItems(): MenuItem[] {
   if (isTerminating || !can(cluster, 'write')) return [];
   const items: MenuItem[] = [];
   if (hasKeyList && change !== undefined && !cluster.readOnly && access.canWrite(change.key)) {
-    const label = w('revertKey', { key: displayShort(change.key, TITLE_CHARS) });
-    items.push({ id: 'revert-key', label, icon: 'key', run: () => revertKey(change) });
+    items.push({
+      id: 'revert-key',
+      label: w('revertKey'),
+      icon: 'key',
+      run: () => revertKey(change),
+    });
   }
   if (operation === null && folder !== null) {
     const isReading = isNet === true && exact.error === undefined;

@@ -58,7 +58,8 @@ test('no value keeps the state of the previous one', inFull, async ({ page, etcd
   await row(page, 'edited').click();
   await page.keyboard.press('e');
   await expect(id('draft-input')).toBeFocused();
-  await page.keyboard.insertText(' ');
+  await page.keyboard.insertText('typed');
+  await expect(id('changes-bar')).toContainText('1 unsaved change');
 
   // Each of these leaves another state behind.
   await open('plain1');

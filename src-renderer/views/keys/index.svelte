@@ -91,7 +91,8 @@ $effect(() => {
   untrack(() => app.setRouteParams(clusterId, 'keys', now, model.isStepFrom(params)));
 });
 $effect(() => {
-  if (opened.isSwitching && opened.next === null) return afterFrame(() => opened.finishSwitch());
+  if (!opened.isSwitching || opened.next !== null) return undefined;
+  return afterFrame(() => opened.finishSwitch());
 });
 $effect(() => finishSwitchOnInput(browser));
 $effect(() => {

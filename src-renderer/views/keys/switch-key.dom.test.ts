@@ -19,7 +19,7 @@ async function setUp(kind: 'flat' | 'tree') {
   served.answer('keys.previews', ({ keys }) => ({
     previews: keys.map((key) => ({
       valueBytes: displayBytes(key) === LARGE ? MAX_AHEAD_BYTES + 1 : 1,
-      preview: { kind: 'text', label: '', text: displayBytes(key) },
+      preview: { kind: 'text' as const, label: '', text: displayBytes(key) },
     })),
   }));
   model.previews.clear();

@@ -125,7 +125,15 @@ it.each(['--enable-grpc-gateway=true', '--enable-grpc-gateway', '--enable-v2=1']
     const opened = { ...etcd, clientHost };
     expect(() => withSetup(opened, { flags: [flag] })).toThrow('requests from any web page');
     expect(() =>
-      composeDefinition({ ...opened, nodes: 1, basePort: 24_790, flags: [flag] }),
+      composeDefinition({
+        id: 'a',
+        name: 'a',
+        nodes: 1,
+        basePort: 24_790,
+        engine: etcd.engine,
+        clientHost,
+        flags: [flag],
+      }),
     ).toThrow('requests from any web page');
     expect(withSetup(etcd, { flags: [flag] }).flags).toEqual([flag]);
     expect(withSetup(opened, { flags: ['--enable-v2=false'] }).flags).toHaveLength(1);

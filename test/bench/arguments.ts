@@ -48,8 +48,8 @@ export const HELP = `npm run bench -- [options]
   --seconds S       measured duration of each run
   --keys N          number of keys for the restart, large cluster, incident or window benchmark
   --json FILE       write the results and a description of the machine to FILE
-  --commands        time get, list, export and backup on loopback, against etcdctl and an empty Node.
-                    --only takes get, list, export or backup-nearby
+  --commands        time get, put, status, list, export and backup on loopback, against etcdctl and an empty Node.
+                    --only takes get, put, status, saved, open, list, export or backup-nearby
   --large           time scans, a backup and lists of leases on an etcd of 1 GB, each against its baseline.
                     --only takes scan-live, scan-file, backup, leases-all or leases-prefix
   --incident        answer an operator's questions in the UI and in a shell, on an etcd of 1 GB behind a slow link, beside writers.

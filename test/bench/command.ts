@@ -21,18 +21,20 @@ export interface Invocation {
   onSpawn?: (pid: number) => void;
 }
 
-/**
- * Runs a program in `dir`, which also holds Raftdeck's data folder. Returns the seconds until it exits or prints
- * `lastText`, and throws if it fails. It inherits no credentials, proxies or other settings from the environment.
- */
+/** Puts Raftdeck's data folder into `dir`, and passes on no credentials, proxies or other settings. */
+export function commandEnvironment(dir: string): NodeJS.ProcessEnv {
+  const { PATH, HOME, TMPDIR } = process.env;
+  return { PATH, HOME, TMPDIR, RAFTDECK_DATA_DIR: join(dir, 'data') };
+}
+
+/** Runs a program in `dir`. Returns the seconds until it exits or prints `lastText`, and throws if it fails. */
 export async function runCommand(
   [program = '', ...leading]: readonly string[],
   { args, exitCode = 0, lastText, onErrors, onSpawn }: Invocation,
   dir: string,
   variables: NodeJS.ProcessEnv = {},
 ): Promise<number> {
-  const { PATH, HOME, TMPDIR } = process.env;
-  const env = { PATH, HOME, TMPDIR, RAFTDECK_DATA_DIR: join(dir, 'data'), ...variables };
+  const env = { ...commandEnvironment(dir), ...variables };
   const output = openSync(join(dir, STDOUT_FILE), 'w');
   const startedMs = performance.now();
   const child = spawn(program, [...leading, ...args], {

@@ -47,8 +47,7 @@ function statusStep(...command: string[]): Step {
   return { args: command, check };
 }
 
-const SHORT_JOBS: readonly Job[] = [
-  GET,
+const SAVED_JOBS: readonly Job[] = [
   { ...GET, id: 'get-saved', title: 'get one key, saved cluster', isSaved: true },
   {
     id: 'put-saved',
@@ -67,6 +66,17 @@ const SHORT_JOBS: readonly Job[] = [
     raftdeck: statusStep('status'),
     etcdctl: [statusStep('endpoint', 'status')],
   },
+];
+
+const SHORT_JOBS: readonly Job[] = [
+  GET,
+  ...SAVED_JOBS,
+  ...SAVED_JOBS.map((job) => ({
+    ...job,
+    id: job.id.replace('saved', 'open'),
+    title: job.title.replace('saved cluster', 'app open'),
+    hasApp: true,
+  })),
 ];
 
 const NEARBY_JOBS: readonly Job[] = [

@@ -46,8 +46,10 @@ export interface Job {
   id: string;
   title: string;
   store: StoreName;
-  /** Raftdeck names a saved connection instead of an address. No app is open. */
+  /** Raftdeck names a saved connection instead of an address. */
   isSaved?: boolean;
+  /** The app is open on the command's data folder, and connected to the saved cluster. */
+  hasApp?: boolean;
   /** Runs before each tool's turn, and is not timed. */
   prepare?(workspace: Workspace): Promise<void>;
   raftdeck: Step;

@@ -17,6 +17,7 @@ import { Bastion } from './bastion.ts';
 import { STORES, type StoreName } from './data.ts';
 import type { Job, Step, Workspace } from './jobs.ts';
 import type { Link } from './links.ts';
+import { withOpenApp } from './open-app.ts';
 import type { Run } from './selection.ts';
 
 /** etcdctl's defaults of 2 and 5 s are too short for these links. */
@@ -144,7 +145,8 @@ async function runRaftdeck(
     await run({ args: ['connections', 'add', CONNECTION, ...settings, '--no-test'] });
     target = ['--cluster', CONNECTION];
   }
-  return runSteps([job.raftdeck], target, run, cluster, workspace);
+  const measure = () => runSteps([job.raftdeck], target, run, cluster, workspace);
+  return job.hasApp ? withOpenApp(build, workspace.dir, measure) : measure();
 }
 
 /** Through SSH, the time includes one login, as Raftdeck's does. */

@@ -2,7 +2,7 @@ import type { Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 /** What an operation did to its keys. */
 export type OutcomeVerb =
-  'delete' | 'copy' | 'move' | 'write' | 'change' | 'revert' | 'undo' | 'redo';
+  'delete' | 'copy' | 'move' | 'write' | 'change' | 'revert' | 'restore' | 'undo' | 'redo';
 
 /** Messages for bulk operations. */
 const en = {
@@ -92,6 +92,7 @@ const en = {
   done_write: { one: '{n} key written', other: '{n} keys written' },
   done_change: { one: '{n} key changed', other: '{n} keys changed' },
   done_revert: { one: '{n} key reverted', other: '{n} keys reverted' },
+  done_restore: { one: '{n} key restored', other: '{n} keys restored' },
   done_redo: { one: 'Redone for {n} key.', other: 'Redone for {n} keys.' },
   undoneSince: { one: '{n} was undone later.', other: '{n} were undone later.' },
   undoneUncertain: {
@@ -213,6 +214,7 @@ const zh: Translation<typeof en> = {
   done_write: '已写入 {n} 个键',
   done_change: '已更改 {n} 个键',
   done_revert: '已还原 {n} 个键',
+  done_restore: '已恢复 {n} 个键',
   done_redo: '已对 {n} 个键重做。',
   undoneSince: '其中 {n} 个键的更改之后已被撤销。',
   undoneUncertain: '无法确认 {n} 个键的更改是否已撤销，下次撤销时会检查。',

@@ -150,9 +150,9 @@ test.describe('the Watch view', () => {
     await page.keyboard.press('Enter');
     await expect(pane).toBeFocused();
     await page.keyboard.press('/');
-    await page.keyboard.type('"run": 2');
+    await page.keyboard.type('"ok": false');
     // The last match is the deletion, whose value was run 23.
-    await expect(pane.getByTestId('watch-count')).toHaveText('13 of 32 events');
+    await expect(pane.getByTestId('watch-count')).toHaveText('16 of 32 events');
     await page.keyboard.press('Enter');
     await page.keyboard.press('End');
     await page.keyboard.press('ArrowUp');
@@ -167,7 +167,7 @@ test.describe('the Watch view', () => {
 
     const { path } = await savedBy(page, () => page.keyboard.press('e'));
     const lines = readFileSync(path, 'utf8').trimEnd().split('\n');
-    expect(lines).toHaveLength(13);
+    expect(lines).toHaveLength(16);
     const lastPut: unknown = JSON.parse(lines.at(-2) ?? '');
     expect(lastPut).toMatchObject({ type: 'put', key: '/job/9', version: 3 });
   });

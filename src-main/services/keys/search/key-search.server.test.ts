@@ -228,7 +228,7 @@ describe('key search', () => {
     await etcd.put({ key: Buffer.from(`${below}k`), value });
     for (const more of [
       { text },
-      { text: text.toUpperCase().replace('SS', 'ß'), foldCase: true },
+      { text: text.toUpperCase().replace('SS', 'ß'), foldCase: true, foldsFieldCase: true },
     ]) {
       const { hits, last } = await search(query({ below, inValues: true, ...more }));
       expect([hits[0]?.inValue?.match, last?.unsearched]).toEqual([text, undefined]);

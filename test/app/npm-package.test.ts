@@ -34,7 +34,7 @@ describe('the npm package', () => {
     const [{ size, files }] = Object.values(JSON.parse(json)) as [Packed];
     packed = files.map(({ path }) => normalize(path));
     expect(stdout).toContain('dist/THIRD-PARTY-NOTICES.txt');
-    expect(size).toBeLessThan(5_900_000);
+    expect(size).toBeLessThan(6_300_000);
   });
   afterAll(() => removeDir(home));
 

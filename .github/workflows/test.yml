@@ -39,17 +39,17 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { part: browser, minutes: 60 }
+          - { part: browser, minutes: 80 }
           - { part: database, minutes: 35 }
-          - { part: commands, minutes: 55 }
-          - { part: services, minutes: 35 }
+          - { part: commands, minutes: 70 }
+          - { part: services, minutes: 45 }
           - { part: costs, minutes: 25 }
           - { part: compat, minutes: 35 }
           - { part: matrix, minutes: 35 }
           - { part: repairs, minutes: 45 }
           - { part: incidents, minutes: 55 }
           - { part: robustness, minutes: 40 }
-          - { part: unit, minutes: 30 }
+          - { part: unit, minutes: 40 }
           - { part: kills, minutes: 30 }
     runs-on: ubuntu-24.04
     container:

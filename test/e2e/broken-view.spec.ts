@@ -37,6 +37,8 @@ test(
     await expect(page.getByTestId('nodes')).toBeVisible();
     await goTo(page, 'leases');
     await expect(page.getByTestId(MARK)).toBeVisible();
+    // Other views may still be preloading.
+    await app.page.unrouteAll({ behavior: 'wait' });
   },
 );
 

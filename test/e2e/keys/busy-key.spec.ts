@@ -46,11 +46,7 @@ test(
 
     await client.put(KEY).value(fileAt(2, 0));
     await goTo(page, 'history');
-    await page
-      .getByRole('row')
-      .filter({ hasText: /weight|Save/ })
-      .first()
-      .click();
+    await page.getByRole('row').filter({ hasText: 'Save' }).click();
     await expect(page.getByTestId('revert-edit')).toBeVisible();
     await screenshots(page, 'busy-history');
     await page.getByTestId('revert-edit').click();

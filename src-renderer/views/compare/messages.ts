@@ -255,7 +255,7 @@ export const compareMessages: Messages<typeof en> = {
     revertTitle: '还原变更',
     restoreTitle: '从快照恢复',
     applyTitle: '应用差异',
-    copyTitle: '复制到另一个集群',
+    copyTitle: '复制到其他集群',
     source: '值来自 {name} 的修订版本 {revision}。',
     sourceBelow: '值来自 {name} 的 {place}（修订版本 {revision}）。',
     toCluster: '目标集群',

@@ -54,7 +54,7 @@ const isReading = $derived(completed.value === undefined && completed.error === 
 const before = $derived(row.spans[0]?.after ?? 0);
 const isCut = $derived(!run.key && isCutByCompaction(run.entries, compactedAt));
 /** The first change shows where a script began, and the last what a busy key has now. */
-const example = $derived(isReading ? undefined : run.entries.at(run.key ? 0 : -1));
+const example = $derived(isReading && !run.key ? undefined : run.entries.at(run.key ? 0 : -1));
 // These stay equal when the list is read again, so the values are requested once.
 const key = $derived(example?.changes[0]?.key);
 const revision = $derived(example?.revision ?? 0);
@@ -78,7 +78,7 @@ function choose(): void {
   {#snippet header()}
     <DetailTitle>
       <KeyName shown={name} wrap />
-      {#snippet meta()}{#if run.key}{w('repeats', { n: run.entries.length })}{:else}<ChangeCounts {row} />{/if} · {w('runSpan', { first: before + 1, last: revisionOf(row) })}{/snippet}
+      {#snippet meta()}<ChangeCounts {row} /> · {w('runSpan', { first: before + 1, last: revisionOf(row) })}{/snippet}
     </DetailTitle>
     <Button testid="history-expand" onclick={choose}>{w('choose')}</Button>
     {#if selection.isEmpty}<SelectionActions {folded} {cluster} rows={row.members ?? []} {isReading} {onrevert} />{/if}

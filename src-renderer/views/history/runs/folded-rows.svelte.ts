@@ -93,7 +93,7 @@ export class FoldedRows {
 
   /** Extends the list until it has all changes of the run with this revision, or can grow no further. */
   async complete(revision: number, signal: AbortSignal): Promise<void> {
-    for (let run = this.rowWith(revision)?.run; run && !run.key && !signal.aborted;) {
+    for (let run = this.rowWith(revision)?.run; run && !signal.aborted;) {
       if (this.#mayContinue(run)) {
         if (!(await this.model.readFurther())) return;
       } else if (this.#needsReread(run)) {
@@ -114,15 +114,18 @@ export class FoldedRows {
     await Promise.all(spans.map((span) => this.model.rereadNet(bytesOf(folder), span, signal)));
   }
 
-  #mayContinue({ entries }: Run): boolean {
-    const { log } = this.model;
-    return log?.end === 'unread' && beforeOf(entries) - reachOf(entries) < (log.shown?.after ?? 0);
+  /** Any other row ends the changes of one key, whereas a script's changes may lie between others. */
+  #mayContinue({ entries, key }: Run): boolean {
+    const { log, rows } = this.model;
+    if (log?.end !== 'unread') return false;
+    if (key) return rows.at(-1)?.entry === entries.at(-1);
+    return beforeOf(entries) - reachOf(entries) < (log.shown?.after ?? 0);
   }
 
   #needsReread(run: Run): boolean {
     const netUpTo = this.model.log?.net?.upTo ?? Number.NEGATIVE_INFINITY;
     const start = beforeOf(run.entries) - reachOf(run.entries);
-    return start < netUpTo && !this.#reread.has(identityOf(run));
+    return !run.key && start < netUpTo && !this.#reread.has(identityOf(run));
   }
 
   #rowOf(run: Run): FoldedRow {
@@ -134,8 +137,7 @@ export class FoldedRows {
       spans: [{ after: beforeOf(entries), upTo: last.revision }],
       run,
     };
-    // A busy key has no first change to find, so its row stands only for the listed ones.
-    if (run.key) return { ...row, entry: last };
+    if (run.key) return { ...row, entry: last, isMinimum: this.#mayContinue(run) };
     const count = entries.reduce((sum, entry) => sum + keyCount(entry), 0);
     const counts = { created: 0, changed: 0, deleted: 0, [kind]: count };
     const { log, compactedAt } = this.model;

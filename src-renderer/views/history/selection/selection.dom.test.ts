@@ -151,6 +151,17 @@ test('consecutive changes of one key share a row, which reverts exactly those', 
   expect(await page.revert()).toEqual(range(6, 45));
 });
 
+test('the changes of one key are counted and reverted beyond the first page', async () => {
+  const beats = Array.from({ length: 700 }, () => ['changed', '/hb']);
+  const page = open([['created', '/hb'], ['created', '/other'], ...beats]);
+  const rowText = () => page.allOf('history-entry')[0]?.textContent ?? '';
+  await until(() => /at least \d+ changes/i.test(rowText()), 'a minimum');
+  await page.clickAt('history-entry', 0);
+  await until(() => rowText().includes('700 changes'), 'all changes');
+  expect(rowText()).not.toMatch(/at least/i);
+  expect(await page.revert()).toEqual(range(4, 703));
+});
+
 test('the history of one key is not folded', async () => {
   const page = open(
     Array.from({ length: 5 }, () => ['changed', '/tso']),

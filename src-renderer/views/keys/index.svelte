@@ -115,6 +115,7 @@ $effect(() => {
 $effect(() => {
   if (!model.readsLevels) untrack(() => model.listIfNeeded());
 });
+$effect(() => model.tabs.closeHiddenPreview());
 $effect(() => model.retryLater());
 onDestroy(() => {
   const isRouteBehind = browser.isSwitching;

@@ -26,6 +26,8 @@ interface BrowserHost {
   readsLevels?: () => boolean;
   /** Called for a key that the user chose, but not for one that the cursor only passed. */
   onchosen?: (key: Uint8Array) => void;
+  /** Called when the user has changed the text of the search. */
+  ontyped?: () => void;
   /** Called after the detail pane has switched to a key, and after it has closed one. */
   onopened?: (key: Uint8Array) => void;
   onclosed?: (key: Uint8Array) => void;
@@ -68,7 +70,10 @@ export class KeyBrowser {
     this.selection = new KeySelection(this.results);
     this.search = new SearchBox(this.results, {
       separator: () => host.separator?.() ?? DEFAULT_SEPARATOR,
-      ontyped: () => this.selection.clear(),
+      ontyped: () => {
+        this.selection.clear();
+        host.ontyped?.();
+      },
       onsearch: () => this.#leaveRows(),
     });
     this.live = new LiveRows(client, clusterId);

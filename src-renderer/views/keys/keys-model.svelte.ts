@@ -108,6 +108,7 @@ export class KeysModel {
         this.#chosen = displayBytes(key);
         this.browser.opened.afterSwitch(() => this.bookmarks.visit(key));
       },
+      ontyped: () => this.tabs.noteSearch(),
       onopened: (key) => this.tabs.opened(key),
       onclosed: (key) => this.tabs.closed(key),
     });

@@ -2,9 +2,9 @@ import { asCallError, type ContractClient } from '#api/client.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder, SearchHit } from '#contract/keys/search.ts';
-import { prefixRangeEnd, typedBytes } from '#lib/bytes.ts';
+import { equalBytes, prefixRangeEnd, typedBytes } from '#lib/bytes.ts';
 import { KeyPages } from '../key-pages.svelte.ts';
-import { EVERY_KEY, isEveryKey, type Listed, oneKey } from '../list/listed.ts';
+import { EVERY_KEY, isEveryKey, isListed, type Listed, oneKey } from '../list/listed.ts';
 import { KeyScan, type ScanPlan } from './key-scan.svelte.ts';
 import { parseQuery, type Query } from './query.ts';
 import { TypingPause } from './typing-pause.svelte.ts';
@@ -124,6 +124,13 @@ export class KeyResults {
     if (listed >= 0) return listed;
     const found = this.scan.hits.findIndex((hit) => matches(hit.row.key));
     return found < 0 ? -1 : this.listedCount + found;
+  }
+
+  /** Returns whether a key belongs to the rows, loaded or not. It is unknown while they are being listed or searched. */
+  includes(key: Uint8Array): boolean | 'unknown' {
+    if (this.prefixCount > 0 && isListed(key, this.pages.listed)) return true;
+    if (this.isPlanning || this.scan.state === 'running') return 'unknown';
+    return this.scan.hits.some(({ row }) => equalBytes(row.key, key));
   }
 
   /** Stops the work for the current query and discards its matches. */
@@ -282,8 +289,8 @@ export class KeyResults {
     // If counting fails, the scan waits for the user, and then reports the error itself.
     const counts = ranges.map((range) => this.#count(range).catch(() => Number.NaN));
     const total = (await Promise.all(counts)).reduce((sum, count) => sum + count, 0);
-    const isListed = pages.loaded && pages.listed === query.listed && !isRegex;
-    const exceptPrefix = isListed ? pages.prefix : undefined;
+    const hasListing = pages.loaded && pages.listed === query.listed && !isRegex;
+    const exceptPrefix = hasListing ? pages.prefix : undefined;
     const plan = { ranges, total, terms, exceptPrefix, isRegex, inValues: query.inValues, order };
     // Sorting covers the rows that the list would show without it.
     const isSearched = widens || (isSmall({ ...plan, order: null }) && !query.isFolder);

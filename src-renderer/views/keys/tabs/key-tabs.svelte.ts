@@ -34,6 +34,8 @@ export class KeyTabs {
   /** The names as this window last loaded or saved them. */
   #savedNames: readonly unknown[] = [];
   #lastActive: KeyTab | null = null;
+  /** The preview that was open when the user typed a search, until the search has its rows. */
+  #searchedFrom = $state.raw<KeyTab | null>(null);
 
   constructor(browser: KeyBrowser, workspace: TextStorage, clusterId: string) {
     this.#browser = browser;
@@ -106,6 +108,23 @@ export class KeyTabs {
 
   closeOthers(): void {
     for (const tab of this.list) if (tab !== this.active) this.close(tab);
+  }
+
+  noteSearch(): void {
+    this.#searchedFrom = this.preview;
+  }
+
+  /** Closes the preview if a typed search has hidden its row, so that its buttons do not act on a key that is not listed. */
+  closeHiddenPreview(): void {
+    const tab = this.#searchedFrom;
+    const { search, results } = this.#browser;
+    if (tab === null || search.isTyping) return;
+    const isListed = results.includes(tab.key);
+    if (isListed === 'unknown') return;
+    untrack(() => {
+      this.#searchedFrom = null;
+      if (!isListed && tab === this.preview && !this.#browser.isSwitching) this.close(tab);
+    });
   }
 
   /** Follows a route without a key: restores the last active tab, or closes a preview. Kept tabs stay. */

@@ -300,7 +300,7 @@ async function exportEvents(session: WatchSession): Promise<void> {
   open={areRulesOpen}
   rules={board.rules}
   isWatched={(rule) => board.feeds(rule)}
-  {refusal}
+  refusalOf={(rule) => (board.isDenied(rule) ? w('denied') : refusal)}
   onwatch={watchFor}
   onclose={() => (areRulesOpen = false)}
 />

@@ -129,6 +129,11 @@ export class WatchBoard {
     return this.sessions.some(({ isOpen, target }) => isOpen && feeds(target, rule));
   }
 
+  /** Returns whether the cluster has denied the watch that a rule needs. */
+  isDenied(rule: NoticeRule): boolean {
+    return this.sessions.some(({ isDenied, target }) => isDenied && feeds(target, rule));
+  }
+
   /** Runs the watch that a rule needs, unless a wider one is running. Returns false if the limit is reached. */
   watchFor(rule: NoticeRule): boolean {
     const wanted = targetOf(rule);

@@ -185,6 +185,13 @@ test('a paused watch does not wait for its first event', async () => {
   expect(textOf(await find('watch-pane'))).toMatch(/Show 3 new events.*The list is paused/);
 });
 
+test('a rule whose watch is denied gives that reason', async () => {
+  const { fake, find } = renderView(summary(), {}, { key: '/flag', notify: '1' });
+  fake.lastStream('watch.open').push({ kind: 'failed', error: 'permission denied' });
+  (await find('watch-say')).querySelector('button')?.click();
+  expect(textOf(await find('rule-unwatched'))).toContain(watchMessages.en.denied);
+});
+
 test('submitting the form of a rule twice adds one rule and its watch', async () => {
   const board = new Bench().board();
   const { rules } = board;
@@ -192,7 +199,7 @@ test('submitting the form of a rule twice adds one rule and its watch', async ()
     open: true,
     rules,
     isWatched: () => true,
-    refusal: null,
+    refusalOf: () => null,
     onwatch: (rule) => board.watchFor(rule),
     onclose: () => {},
   });

@@ -23,14 +23,14 @@ interface Props {
   open: boolean;
   rules: NoticeRules;
   isWatched: (rule: NoticeRule) => boolean;
-  /** The reason that no watch can be started, or null. */
-  refusal: string | null;
+  /** Returns the reason that the rule's watch cannot be started, or null. */
+  refusalOf: (rule: NoticeRule) => string | null;
   /** Starts the watch that a rule needs. */
   onwatch: (rule: NoticeRule) => void;
   onclose: () => void;
 }
 
-const { open, rules, isWatched, refusal, onwatch, onclose }: Props = $props();
+const { open, rules, isWatched, refusalOf, onwatch, onclose }: Props = $props();
 const app = useApp();
 const t = useT();
 const w = useMessages(watchMessages);
@@ -108,6 +108,7 @@ function submit(event: SubmitEvent): void {
             <p class="mono ell" title={keys}>{keys}</p>
             <p class="xs faint">{describeRule(running.rule)}</p>
             {#if running.isOn && !isWatched(running.rule)}
+              {@const refusal = refusalOf(running.rule)}
               <p class="xs t-warn" data-testid="rule-unwatched">
                 {w('ruleUnwatched')}
                 {#if refusal !== null}{refusal}{:else}<button type="button" class="link" onclick={() => onwatch(running.rule)}>{w('ruleWatch')}</button>{/if}

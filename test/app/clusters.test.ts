@@ -172,6 +172,10 @@ describe('raftdeck clusters, while no app runs', () => {
     const copy = await json(dir, 'clusters', 'restore', file, 'copy', '--nodes', '1');
     expect(copy.id).toBe('copy');
     expect(await get(copy.endpoints[0], 'greeting')).toBe('hello');
+    expect(await run(dir, 'clusters', 'restore', file, 'dev')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('there is already a cluster dev'),
+    });
     await writeFile(file, 'no snapshot');
     const refused = await run(dir, 'clusters', 'restore', file, 'other');
     expect(refused).toMatchObject({ code: 1, stdout: '' });

@@ -32,7 +32,7 @@ import {
 } from './cluster-context.ts';
 import { ClusterSecurity } from './cluster-security.ts';
 import { changeDatabase, untilOnDatabase } from './database-cluster.ts';
-import { checkLocalRename, newLocalName } from './local-names.ts';
+import { checkLocalRename, newLocalName, requireFreeName } from './local-names.ts';
 import { initialData, type NewClusterSettings, newCluster } from './new-cluster.ts';
 import type { RunState } from './run-state.ts';
 import { ClusterSetup } from './setup/cluster-setup.ts';
@@ -142,7 +142,9 @@ export class LocalClusters {
   ): Promise<ConfiguredCluster> {
     return this.runTask(async () => {
       // Rejects a taken name before a large file is read.
-      newLocalName(this.#context.clusters.connections(), input.name);
+      const listed = this.#context.clusters.connections();
+      newLocalName(listed, input.name);
+      if (input.restoreFrom !== undefined && !input.throwAway) requireFreeName(listed, input.name);
       const settings = await newCluster(this.#trials, input, this.#context.engine);
       const { port, basePort, nodes, start } = input;
       const ports = [

@@ -27,14 +27,24 @@ export function newLocalName(
   }
 }
 
+/** Throws AlreadyExists. A restore under a name in use would look as if it had replaced that cluster's data. */
+export function requireFreeName(listed: readonly Listed[], name: string): void {
+  if (selectable(listed).some((other) => other.id === name || other.name === name)) {
+    throw nameTaken(name);
+  }
+}
+
 /** Throws AlreadyExists. */
 export function checkLocalRename(listed: readonly Listed[], cluster: Named, name: string): void {
   if (name === cluster.name) return;
   const others = selectable(listed).filter(({ id }) => id !== cluster.id);
   requireNoConnection(others, name);
-  if (!takesName(others, { id: cluster.id, name })) return;
+  if (takesName(others, { id: cluster.id, name })) throw nameTaken(name);
+}
+
+function nameTaken(name: string): Error {
   const hint = clustersMessage('nameTakenHint');
-  throw failure('AlreadyExists', clustersMessage('nameTaken', { name }), hint);
+  return failure('AlreadyExists', clustersMessage('nameTaken', { name }), hint);
 }
 
 function selectable(listed: readonly Listed[]): Listed[] {

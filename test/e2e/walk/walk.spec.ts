@@ -351,7 +351,7 @@ const LIVE_DEFECTS: [title: string, report: RegExp, scene: string, plant: () => 
   ],
   [
     'a click that is ignored during a poll',
-    /^Dropped action: history-older/,
+    /^Dropped action: history-(older|run) /,
     'the buttons of a long list',
     () => {
       // History's second request for a page is its poll.

@@ -75,7 +75,7 @@ test(
       /no longer valid JSON\s*·\s*weight:\s*1\s*→\s*5/,
       /no longer valid YAML/,
       /pool.size:\s*5\s*→\s*9/,
-      /plugins.key-auth:\s*masked/,
+      /− key-auth:\s*\{\}/,
     ];
     await goTo(page, 'history');
     const entries = page.getByTestId('history-entry');

@@ -94,7 +94,7 @@ describe('with a cluster', { ...inFull, timeout: 180_000 }, () => {
     const deletion = await decline('keys delete --prefix /routes/');
     expect(deletion.at(-1)).toBe('This deletes 230 keys in prod. Continue? (yes/no) ');
     const reclaim = await decline('storage reclaim');
-    expect(reclaim.join('')).toMatch(/defragments 1 member of prod\. Continue\? \(yes\/no\) $/);
+    expect(reclaim.join(' ')).toMatch(/defragments 1 member of prod\. Continue\? \(yes\/no\) $/);
 
     const first = (await client.put('/routes/stray', 'x')).header?.revision ?? 0;
     await run('keys delete --prefix /routes/0 --prefix /routes/1 -y');

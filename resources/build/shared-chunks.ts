@@ -1,5 +1,5 @@
 /*
- * Merges the small modules that commands share with the app. Left alone, Rolldown makes a chunk for each combination of
+ * Merges the small modules that commands share with the app. Otherwise Rolldown makes a chunk for each combination of
  * importers, and a command without an open app reads 200 files, each of which costs as much as 10 kB of code.
  */
 import { normalizePath, type Plugin, type Rolldown } from 'vite';

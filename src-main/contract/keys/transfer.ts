@@ -175,7 +175,7 @@ export interface ImportedFile {
   leased: number;
   /** The file may be the result of a mistake, which a warning names. An import that would overwrite a value fails. */
   isCreateOnly?: boolean;
-  /** The file says that it lacks some keys. */
+  /** The file is marked as lacking some keys. */
   isIncomplete?: boolean;
 }
 

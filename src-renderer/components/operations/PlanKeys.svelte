@@ -16,7 +16,7 @@ interface Props {
   sample: readonly Row[];
   /** The number of keys that the sample stands for. */
   total: number;
-  /** False if the dialog already says what happens to all keys. */
+  /** False if the dialog already shows what happens to all keys. */
   hasVerdicts?: boolean;
 }
 

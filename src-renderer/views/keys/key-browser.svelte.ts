@@ -173,7 +173,7 @@ export class KeyBrowser {
     this.ahead.start(this.live.current(row), valueBytes);
   }
 
-  /** A draft follows its key by itself, and may know a newer version than the row. */
+  /** A draft has its own watch, and may know a newer version than the row. */
   #suitsEarlyRead(row: KeyRow): boolean {
     return !this.live.isDeleted(row) && this.editor.of(row.key) === null;
   }

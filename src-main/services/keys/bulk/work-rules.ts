@@ -11,7 +11,7 @@ import { editedKeys } from './operation-header.ts';
 
 /**
  * Up to 0.12.0, values with a lease were written by default. Such a journal is recognized by any of that release's options,
- * and otherwise cannot be told from a later one.
+ * and otherwise cannot be distinguished from a later one.
  */
 export function rulesOf(work: Work): KeptRules {
   if (work.kind === 'undo') return { includesLeased: work.includesLeased };

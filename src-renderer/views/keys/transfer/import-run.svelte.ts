@@ -30,7 +30,7 @@ export class ImportRun extends ChangeRun<ImportCheck> {
   typedFolder = $state('');
   /** The folder that the last preview has matched the file with. */
   folder = $state.raw<Uint8Array | undefined>();
-  /** The keys that the user has chosen individually, whatever the rules say. */
+  /** The keys that the user has chosen individually, which override the rules. */
   readonly overwrites = new KeyChoices(() => this.rules.overwrite === true);
   readonly deletions = new KeyChoices(() => this.rules.delete === true);
   /** Whether invalid entries are skipped. Otherwise a file with errors cannot be imported. */

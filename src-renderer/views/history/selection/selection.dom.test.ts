@@ -152,7 +152,7 @@ test('consecutive changes of one key share a row, which reverts exactly those', 
 });
 
 test('the changes of one key are counted and reverted beyond the first page', async () => {
-  const beats = Array.from({ length: 700 }, () => ['changed', '/hb']);
+  const beats = Array.from({ length: 700 }, (): Step => ['changed', '/hb']);
   const page = open([['created', '/hb'], ['created', '/other'], ...beats]);
   const rowText = () => page.allOf('history-entry')[0]?.textContent ?? '';
   await until(() => /at least \d+ changes/i.test(rowText()), 'a minimum');

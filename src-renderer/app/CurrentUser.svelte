@@ -48,9 +48,7 @@ const level = $derived.by(() => {
     min-width: 0;
     height: var(--h-control);
     padding: 0 var(--s-2);
-    border: 0;
     border-radius: var(--r-2);
-    background: none;
     color: var(--fg-2);
     font-size: var(--text-sm);
     white-space: nowrap;

@@ -66,7 +66,6 @@ function heal(): void {
   .count {
     height: var(--h-control-sm);
     padding: 0 var(--s-2);
-    border: 0;
     border-radius: var(--r-2);
     background: var(--warn-soft);
     color: var(--warn);

@@ -165,9 +165,7 @@ $effect(() => {
     min-width: 0;
     height: var(--h-control);
     padding: 0 var(--s-2);
-    border: 0;
     border-radius: var(--r-2);
-    background: none;
     white-space: nowrap;
     line-height: var(--h-control);
     cursor: default;

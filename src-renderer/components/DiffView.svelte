@@ -154,11 +154,6 @@ function parts({ text, partner }: DiffRow): MarkedLine {
   }
   .gap button {
     justify-self: start;
-    padding: 0;
-    border: 0;
-    background: none;
-    color: inherit;
-    font: inherit;
     cursor: pointer;
     text-decoration: underline dotted;
     text-underline-offset: 3px;

@@ -79,8 +79,6 @@ function toggle(): void {
     width: 100%;
     min-height: var(--h-view);
     padding: var(--s-1) var(--gutter);
-    border: 0;
-    background: none;
     color: var(--fg-2);
     text-align: left;
     cursor: pointer;

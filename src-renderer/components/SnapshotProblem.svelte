@@ -39,10 +39,6 @@ const entries = $derived.by(() => {
 {/if}
 
 <style>
-  ul {
-    margin: 0;
-    padding: 0;
-  }
   li {
     display: grid;
     grid-template-columns: minmax(0, 1fr) auto;

@@ -196,7 +196,6 @@ $effect.pre(() => {
     width: fit-content;
     font-size: var(--text-sm);
     color: var(--fg-2);
-    cursor: pointer;
   }
   details .two {
     margin-top: var(--s-2);

@@ -142,10 +142,6 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
   fieldset {
     display: grid;
     gap: 2px;
-    min-width: 0;
-    margin: 0;
-    padding: 0;
-    border: 0;
   }
   legend {
     padding: 0;

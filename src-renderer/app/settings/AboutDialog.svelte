@@ -120,7 +120,6 @@ function close(): void {
   summary {
     padding-block: var(--s-1);
     font-size: var(--text-sm);
-    cursor: pointer;
   }
   textarea {
     width: 100%;
@@ -129,7 +128,6 @@ function close(): void {
     padding: var(--s-3);
     border: 1px solid var(--line-1);
     background: none;
-    color: inherit;
     font-size: var(--text-xs);
     resize: none;
   }

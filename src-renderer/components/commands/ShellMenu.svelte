@@ -55,9 +55,7 @@ const items = $derived.by((): MenuItem[] => {
     gap: 2px;
     height: var(--h-control-sm);
     padding: 0 2px 0 4px;
-    border: 0;
     border-radius: var(--r-1);
-    background: none;
     color: var(--fg-3);
     font-size: var(--text-xs);
     cursor: default;

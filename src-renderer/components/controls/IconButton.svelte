@@ -57,10 +57,8 @@ let {
     flex: none;
     width: var(--h-control);
     height: var(--h-control);
-    padding: 0;
     border: 1px solid transparent;
     border-radius: var(--r-2);
-    background: none;
     color: var(--fg-2);
     cursor: default;
     transition: background var(--t-fast) var(--ease);

@@ -67,7 +67,6 @@ let { value = $bindable(), element = $bindable(), width, title, switches = [], .
     padding: 0 6px;
     border: 1px solid var(--line-2);
     border-radius: var(--r-1);
-    background: none;
     color: var(--fg-2);
     font-size: var(--text-xs);
     white-space: nowrap;

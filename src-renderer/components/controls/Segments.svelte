@@ -94,9 +94,7 @@ function onkeydown(event: KeyboardEvent): void {
     align-items: center;
     gap: 6px;
     padding: 0 10px;
-    border: 0;
     border-left: 1px solid var(--line-2);
-    background: none;
     color: var(--fg-2);
     font-size: var(--text-sm);
     white-space: nowrap;

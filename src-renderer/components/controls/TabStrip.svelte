@@ -230,8 +230,6 @@ function onkeydown(event: KeyboardEvent, tab: T): void {
     min-width: 0;
     height: 100%;
     padding: 0 0 0 var(--s-3);
-    border: 0;
-    background: none;
     font-size: var(--text-sm);
     white-space: nowrap;
     outline-offset: -2px;

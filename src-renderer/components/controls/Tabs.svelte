@@ -70,11 +70,8 @@ function onkeydown(event: KeyboardEvent): void {
     align-items: center;
     gap: 6px;
     margin-bottom: -1px;
-    padding: 0;
-    border: 0;
     border-bottom: 2px solid transparent;
     border-top: 2px solid transparent;
-    background: none;
     color: var(--fg-2);
     font-size: var(--text-sm);
     cursor: default;

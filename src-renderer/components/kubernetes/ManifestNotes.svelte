@@ -69,9 +69,6 @@ function textOf({ id }: ManifestNote): string {
     grid-column: 1 / -1;
     grid-template-columns: subgrid;
   }
-  summary {
-    cursor: pointer;
-  }
   p {
     padding-left: var(--s-4);
   }

@@ -45,10 +45,7 @@ const { label, hint, numeric = false, sorted, onsort }: Props = $props();
     gap: 2px;
     max-width: 100%;
     padding: 2px 0;
-    border: 0;
     border-radius: var(--r-1);
-    background: none;
-    color: inherit;
     cursor: default;
   }
   button:hover,

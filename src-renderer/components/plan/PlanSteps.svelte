@@ -177,7 +177,6 @@ function unfoldAround({ parts }: PlanItem, { open }: HTMLDetailsElement): void {
     margin-block: -3px;
     padding-block: 3px;
     color: var(--fg-2);
-    cursor: pointer;
   }
   summary:hover,
   [open] > summary {

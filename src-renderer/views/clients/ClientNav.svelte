@@ -77,9 +77,7 @@ function rate(perSecond: number): string {
     width: 100%;
     min-height: var(--h-bar);
     padding: 6px var(--s-3) 6px var(--gutter);
-    border: 0;
     border-bottom: 1px solid var(--line-1);
-    background: none;
     font-size: var(--text-sm);
     text-align: left;
     outline-offset: -2px;

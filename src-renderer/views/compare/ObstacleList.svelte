@@ -88,14 +88,11 @@ const found = $derived(
     min-height: 24px;
     padding-left: var(--s-3);
     text-indent: calc(-1 * var(--s-3));
-    cursor: pointer;
   }
   b {
     margin-right: var(--s-1);
   }
   ul {
-    margin: 0;
     padding: 0 0 var(--s-1) var(--s-3);
-    list-style: none;
   }
 </style>

@@ -74,10 +74,6 @@ const statusText = $derived.by(() => {
     padding: 0 var(--gutter);
     border-bottom: 1px solid var(--line-1);
   }
-  .grow {
-    flex: 1;
-    min-width: 0;
-  }
   .meter {
     width: 140px;
   }

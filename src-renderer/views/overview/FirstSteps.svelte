@@ -84,8 +84,6 @@ const OPEN: Record<Link, () => void> = {
     max-width: 1280px;
     gap: var(--s-3) var(--s-5);
     margin: var(--s-1) 0 0;
-    padding: 0;
-    list-style: none;
   }
   li p {
     margin-top: var(--s-1);
@@ -95,9 +93,6 @@ const OPEN: Record<Link, () => void> = {
     align-items: center;
     gap: var(--s-2);
     height: var(--h-control);
-    padding: 0;
-    border: 0;
-    background: none;
     color: var(--accent);
     white-space: nowrap;
     cursor: pointer;

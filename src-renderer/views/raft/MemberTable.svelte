@@ -171,11 +171,7 @@ const columns: Columns<RaftMemberView> = $derived([
     min-height: 24px;
     /* The target is taller than the line of text, and must not make the row taller. */
     margin-block: -3px;
-    padding: 0;
-    border: 0;
     border-radius: var(--r-1);
-    background: none;
-    color: inherit;
   }
   button :global(svg) {
     flex: none;

@@ -186,9 +186,6 @@ async function focusOnButton(): Promise<void> {
   }
   .given,
   .why {
-    padding: 0;
-    border: 0;
-    background: none;
     text-align: left;
     cursor: default;
   }

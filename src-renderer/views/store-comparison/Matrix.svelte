@@ -225,8 +225,6 @@ function onRowKey(event: KeyboardEvent, key: string): void {
     /* The margin and padding enlarge the target to 24 px without moving the text. */
     margin: -3px 0 -3px -3px;
     padding: 3px 0;
-    border: 0;
-    background: none;
     color: var(--fg-2);
     text-align: left;
   }

@@ -378,9 +378,7 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
     display: grid;
     width: 100%;
     padding: 4px var(--s-3);
-    border: 0;
     border-radius: var(--r-2);
-    background: none;
     text-align: left;
     cursor: pointer;
   }

@@ -114,9 +114,6 @@ const tooltip = $derived(
     width: 24px;
     height: 24px;
     margin-inline: -6px;
-    padding: 0;
-    border: 0;
-    background: none;
     cursor: pointer;
   }
   .nested {

@@ -259,12 +259,10 @@ function confirm(isOn: boolean): void {
     gap: var(--s-2);
   }
   h3 {
-    font-size: inherit;
     overflow-wrap: anywhere;
   }
   h4 {
     margin: var(--s-1) 0 0;
-    font-size: inherit;
   }
   /* Sets an item with its own headings apart from the next one. */
   li:has(h4):not(:last-child) {

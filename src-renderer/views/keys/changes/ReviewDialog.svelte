@@ -280,6 +280,5 @@ function resolve(action: () => void): void {
     position: relative;
     min-height: 40px;
     overflow-y: auto;
-    list-style: none;
   }
 </style>

@@ -113,10 +113,6 @@ function centreNearest(list: HTMLElement): void {
     gap: var(--s-2);
     min-height: var(--h-control-sm);
   }
-  h4 {
-    margin: 0;
-    font-size: inherit;
-  }
   .fields,
   .complete {
     border-block: 1px solid var(--line-1);

@@ -148,7 +148,6 @@ onDestroy(() => model.dispose());
     border: 1px solid var(--line-2);
     border-radius: 4px;
     background: var(--bg-0);
-    color: inherit;
     font-variant-numeric: tabular-nums;
   }
   .slider {

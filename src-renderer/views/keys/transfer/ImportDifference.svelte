@@ -65,12 +65,7 @@ async function toggle(): Promise<void> {
     align-items: baseline;
     gap: var(--s-2);
     width: 100%;
-    padding: 0;
-    border: 0;
     border-radius: var(--r-1);
-    background: none;
-    color: inherit;
-    font: inherit;
     text-align: start;
     white-space: nowrap;
   }

@@ -56,12 +56,10 @@ const unlisted = $derived(extra.count - extra.sample.length);
   }
   ul {
     max-height: 124px;
-    margin: 0;
     padding: var(--s-2) var(--s-3);
     overflow: auto;
     border: 1px solid var(--line-1);
     border-radius: var(--r-1);
-    list-style: none;
   }
   li {
     display: grid;

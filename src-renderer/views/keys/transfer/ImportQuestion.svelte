@@ -47,12 +47,9 @@ const w = useMessages(keysTransferMessages);
   .readings {
     display: grid;
     max-height: 340px;
-    margin: 0;
-    padding: 0;
     overflow: auto;
     border: 1px solid var(--line-1);
     border-radius: var(--r-1);
-    list-style: none;
   }
   li {
     display: grid;

@@ -120,12 +120,10 @@ const unlistedCount = $derived(check.replaces + check.kept - present.length);
     display: grid;
     gap: 2px;
     max-height: 264px;
-    margin: 0;
     padding: var(--s-2) var(--s-3);
     overflow: auto;
     border: 1px solid var(--line-1);
     border-radius: var(--r-1);
-    list-style: none;
   }
   .list li {
     display: grid;

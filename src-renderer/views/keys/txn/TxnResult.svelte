@@ -90,9 +90,6 @@ function summary(result: TxnResult): string {
     padding: var(--s-3) var(--gutter);
     border-bottom: 1px solid var(--line-1);
   }
-  ol {
-    list-style: none;
-  }
   li {
     padding: 5px 0;
     border-top: 1px solid var(--line-1);

@@ -187,9 +187,6 @@ function onkeydown(event: KeyboardEvent): void {
   .side :global(.section-head) {
     flex-wrap: wrap;
   }
-  ul {
-    list-style: none;
-  }
   li button {
     display: grid;
     grid-template-columns: 64px auto minmax(0, 1fr) auto;
@@ -197,11 +194,7 @@ function onkeydown(event: KeyboardEvent): void {
     width: 100%;
     padding: 4px 0;
     text-align: left;
-    border: 0;
     border-top: 1px solid var(--line-1);
-    background: none;
-    color: inherit;
-    font: inherit;
     cursor: pointer;
   }
   li button:hover {

@@ -218,11 +218,6 @@ function open({ key }: Contender): void {
     font-weight: var(--weight-medium);
     font-variant-numeric: tabular-nums;
   }
-  ol {
-    margin: 0;
-    padding: 0;
-    list-style: none;
-  }
   li button {
     display: grid;
     grid-template-columns: 40px minmax(0, 1fr) auto;
@@ -231,9 +226,7 @@ function open({ key }: Contender): void {
     width: 100%;
     min-height: var(--h-row);
     padding: 2px 0;
-    border: 0;
     border-bottom: 1px solid var(--line-1);
-    background: none;
     font-size: var(--text-sm);
     text-align: left;
     cursor: pointer;

@@ -55,14 +55,10 @@ let isOpen = $derived(isFound);
   }
   summary {
     padding: var(--s-1) 0;
-    cursor: pointer;
   }
   ul {
     max-height: 30vh;
-    margin: 0;
-    padding: 0;
     overflow: auto;
-    list-style: none;
   }
   button {
     display: grid;
@@ -72,8 +68,6 @@ let isOpen = $derived(isFound);
     width: 100%;
     min-height: var(--h-row);
     padding: 0 var(--s-2);
-    border: 0;
-    background: none;
     outline-offset: -2px;
     text-align: left;
     cursor: pointer;

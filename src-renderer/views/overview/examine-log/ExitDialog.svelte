@@ -33,9 +33,3 @@ const steps = $derived(
     <Button onclick={onclose}>{t('common.close')}</Button>
   {/snippet}
 </Dialog>
-
-<style>
-  h3 {
-    font-size: inherit;
-  }
-</style>

@@ -20,7 +20,6 @@ const w = useMessages(examineLogMessages);
 
 <style>
   figure {
-    margin: 0;
     padding: var(--s-1) var(--s-2);
     border-radius: var(--r-1);
     background: var(--bg-1);

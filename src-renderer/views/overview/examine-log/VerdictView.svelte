@@ -81,7 +81,6 @@ const steps = $derived(stepsOf(verdict, deployment));
     display: flex;
     align-items: center;
     gap: 6px;
-    font-size: inherit;
   }
   h4 {
     margin: var(--s-2) 0 0;

@@ -156,11 +156,8 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
     flex-direction: column;
     align-items: flex-start;
     padding: 3px 0;
-    border: 0;
     border-radius: 2px;
-    background: none;
     color: var(--fg-1);
-    font: inherit;
     overflow: hidden;
   }
   .face > span {

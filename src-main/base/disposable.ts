@@ -3,6 +3,11 @@ export interface Disposable {
   dispose(): void;
 }
 
+/** Prepares a resource for a `using` declaration, which disposes of it when the block ends. */
+export function scoped<T extends Disposable>(resource: T): T & globalThis.Disposable {
+  return Object.assign(resource, { [Symbol.dispose]: () => resource.dispose() });
+}
+
 /** Collects disposables and disposes of them in reverse order. */
 export class DisposableStore implements Disposable {
   #items: Disposable[] = [];

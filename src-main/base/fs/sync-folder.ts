@@ -15,14 +15,12 @@ const UNSUPPORTED: readonly unknown[] = [
 export async function syncFolder(dir: string): Promise<boolean> {
   // Windows has no such call and needs none.
   if (process.platform === 'win32') return true;
-  const folder = await open(dir, 'r');
+  await using folder = await open(dir, 'r');
   try {
     await folder.sync();
     return true;
   } catch (error) {
     if (UNSUPPORTED.includes(systemErrorCode(error))) return false;
     throw error;
-  } finally {
-    await folder.close();
   }
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, link, lstat, open, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { scoped } from '#base/disposable.ts';
 import { CodedError, errorMessage, isDiskFull, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, cleanUpSync } from '#base/fs/clean-up.ts';
 import { syncFolder } from '#base/fs/sync-folder.ts';
@@ -30,7 +31,7 @@ export async function withNewFile<T>(
       errorMessage(error).replace(partialPath, () => path),
     );
   });
-  const exitHook = beforeExit(() => cleanUpSync(partialPath));
+  using _exitHook = scoped(beforeExit(() => cleanUpSync(partialPath)));
   try {
     const result = await fill(file, partialPath);
     await file.sync();
@@ -45,8 +46,6 @@ export async function withNewFile<T>(
     const message = `cannot write to ${path}: ${errorMessage(error)}`;
     const hint = 'the incomplete file was removed; free some space or choose another folder';
     throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
-  } finally {
-    exitHook.dispose();
   }
 }
 

@@ -53,16 +53,12 @@ export async function prompt(
   const { createInterface } = await import('node:readline');
   // In terminal mode, readline turns off the echo and prints the input itself.
   const discard = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const lines = createInterface({ input, output: discard, terminal: isSecret });
+  using lines = createInterface({ input, output: discard, terminal: isSecret });
   output.err(question);
-  try {
-    const { value: reply = null } = await lines[Symbol.asyncIterator]().next();
-    // The terminal has not echoed the end of the line in these cases.
-    if (isSecret || reply === null) output.err('\n');
-    return reply;
-  } finally {
-    lines.close();
-  }
+  const { value: reply = null } = await lines[Symbol.asyncIterator]().next();
+  // The terminal has not echoed the end of the line in these cases.
+  if (isSecret || reply === null) output.err('\n');
+  return reply;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Implements `raftdeck requests`. */
 
 import { settlesWithin } from '#base/clock.ts';
+import { scoped } from '#base/disposable.ts';
 import { CodedError } from '#base/errors.ts';
 import { V2_EXPIRY_METHOD } from '#base/request-record.ts';
 import {
@@ -57,7 +58,7 @@ export async function printRequests(flags: RequestsFlags, output: Output): Promi
     );
   }
   await withCluster({ ...flags, runsUntilStopped: true }, output, async (target) => {
-    const shutdown = new Shutdown();
+    using shutdown = scoped(new Shutdown());
     let stopAtMs = Number.POSITIVE_INFINITY;
     const following = follow(target, prefix, flags, output, () => stopAtMs);
     void shutdown.requested.then(async () => {
@@ -72,8 +73,6 @@ export async function printRequests(flags: RequestsFlags, output: Output): Promi
       await following;
     } catch (error) {
       if (!shutdown.isRequested) throw error;
-    } finally {
-      shutdown.dispose();
     }
   });
   return EXIT_OK;

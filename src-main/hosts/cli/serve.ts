@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { scoped } from '#base/disposable.ts';
 import { loadAllCode } from '#base/load-all-code.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { BrowserHost } from '../browser/main.ts';
@@ -26,24 +27,20 @@ export interface ServeOptions {
 
 /** Runs `raftdeck serve` until a signal stops it. Resolves with the exit code. */
 export async function runServe(options: ServeOptions, output: Output): Promise<number> {
-  const shutdown = new Shutdown();
-  try {
-    const host = await startOrFind(options, shutdown, output);
-    if (typeof host === 'number') return host;
-    // Without the token in this address, nobody could use the app.
-    await output.write(`Raftdeck is at ${host.url}\n`).catch(async (error: unknown) => {
-      await host.close();
-      throw error;
-    });
-    output.err('Press Ctrl-C to stop.\n');
-    void loadAllCode();
-    await shutdown.requested;
-    const closed = host.close((result) => warnOfUntold(result, output)).then(() => true);
-    const isClosed = await Promise.race([closed, shutdown.forced.then(() => false)]);
-    return isClosed ? EXIT_OK : EXIT_FAILURE;
-  } finally {
-    shutdown.dispose();
-  }
+  using shutdown = scoped(new Shutdown());
+  const host = await startOrFind(options, shutdown, output);
+  if (typeof host === 'number') return host;
+  // Without the token in this address, nobody could use the app.
+  await output.write(`Raftdeck is at ${host.url}\n`).catch(async (error: unknown) => {
+    await host.close();
+    throw error;
+  });
+  output.err('Press Ctrl-C to stop.\n');
+  void loadAllCode();
+  await shutdown.requested;
+  const closed = host.close((result) => warnOfUntold(result, output)).then(() => true);
+  const isClosed = await Promise.race([closed, shutdown.forced.then(() => false)]);
+  return isClosed ? EXIT_OK : EXIT_FAILURE;
 }
 
 /** Starts the browser host. If one is already running, shows it and returns an exit code instead. */

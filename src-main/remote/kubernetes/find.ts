@@ -1,5 +1,6 @@
 /** Lists the user's Kubernetes contexts and finds etcd clusters in them. */
 
+import { scoped } from '#base/disposable.ts';
 import type {
   FoundInKubernetes,
   KubeContexts,
@@ -40,34 +41,26 @@ export function kubeContexts(kubeconfig?: string): KubeContexts {
 export async function findEtcd(
   kubeTarget: KubeTarget & { namespace?: string | undefined },
 ): Promise<FoundInKubernetes> {
-  const api = new ApiServer(kubeTarget);
+  using api = scoped(new ApiServer(kubeTarget));
+  if (kubeTarget.namespace !== undefined)
+    return await searchNamespaces(api, [kubeTarget.namespace]);
   try {
-    if (kubeTarget.namespace !== undefined)
-      return await searchNamespaces(api, [kubeTarget.namespace]);
-    try {
-      return {
-        clusters: await clustersOf(api, await podsIn(api, null)),
-        namespaces: null,
-        refused: null,
-      };
-    } catch (error) {
-      if (!(error instanceof KubeForbidden)) throw error;
-      return await searchNamespaces(api, [...new Set([await api.namespace(), SYSTEM])]);
-    }
-  } finally {
-    api.dispose();
+    return {
+      clusters: await clustersOf(api, await podsIn(api, null)),
+      namespaces: null,
+      refused: null,
+    };
+  } catch (error) {
+    if (!(error instanceof KubeForbidden)) throw error;
+    return await searchNamespaces(api, [...new Set([await api.namespace(), SYSTEM])]);
   }
 }
 
 export async function findCredentials(
   kubeTarget: Omit<ViaKubernetes, 'kind'>,
 ): Promise<KubeCredentials> {
-  const pods = new MemberPods(kubeTarget);
-  try {
-    return await pods.credentials();
-  } finally {
-    pods.dispose();
-  }
+  using pods = scoped(new MemberPods(kubeTarget));
+  return await pods.credentials();
 }
 
 async function searchNamespaces(api: ApiServer, namespaces: string[]): Promise<FoundInKubernetes> {

@@ -1,4 +1,5 @@
 import { createWriteStream } from 'node:fs';
+import { scoped } from '#base/disposable.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { isSecure } from '#supervisor/certificates.ts';
@@ -40,7 +41,7 @@ export function cloneOf(source: ClusterDefinition, name: string): CreateCluster 
 export async function saveSnapshot(cluster: Cluster, file: string): Promise<void> {
   const { monitor, name } = cluster;
   // The monitor polls the members only while it has a listener.
-  const interest = monitor.follow(() => {});
+  using _interest = scoped(monitor.follow(() => {}));
   try {
     if (monitor.overview().leader === null) {
       throw failure(
@@ -53,8 +54,6 @@ export async function saveSnapshot(cluster: Cluster, file: string): Promise<void
   } catch (error) {
     await cleanUp(file);
     throw error;
-  } finally {
-    interest.dispose();
   }
 }
 

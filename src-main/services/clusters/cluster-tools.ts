@@ -1,6 +1,6 @@
 /** The services of a cluster that a get, a put and the status do not need. See `Cluster.equipped`. */
 import type { Clock } from '#base/clock.ts';
-import type { DisposableStore } from '#base/disposable.ts';
+import { type DisposableStore, scoped } from '#base/disposable.ts';
 import { followLeasePause, leasePauseFile } from '#base/lease-pause.ts';
 import { Access, type AccessSettings } from '#remote/access.ts';
 import type { ClusterIdentity } from '#remote/cluster-identity.ts';
@@ -97,14 +97,9 @@ async function withOwnRaft<T>(
 ): Promise<T> {
   const { monitor, times } = cluster;
   const supervisor = cluster.requireSupervisor();
-  const access = new Access({ ...localAccess(supervisor), user }, times.clock);
+  using access = scoped(new Access({ ...localAccess(supervisor), user }, times.clock));
   const endpoints = supervisor.definition.nodes.map(clientUrl);
-  const raft = new RaftInspector({ endpoints, access, monitor, supervisor, ...times });
+  using raft = scoped(new RaftInspector({ endpoints, access, monitor, supervisor, ...times }));
   access.identity = identity;
-  try {
-    return await work(raft);
-  } finally {
-    raft.dispose();
-    access.dispose();
-  }
+  return await work(raft);
 }

@@ -1,5 +1,5 @@
 import { systemClock } from '#base/clock.ts';
-import type { Disposable } from '#base/disposable.ts';
+import { type Disposable, scoped } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { quorumOf } from '#common/members/quorum.ts';
@@ -235,7 +235,7 @@ async function probe(opener: StoreOpener): Promise<string | null> {
 /** Tests a ZooKeeper or Consul address, and reports the step that fails. */
 export async function testStore(url: string, settings: AccessSettings): Promise<EndpointTest> {
   const address = parseStoreAddress(url);
-  const opener = new StoreOpener(address, settings);
+  using opener = scoped(new StoreOpener(address, settings));
   const blank = { endpoint: url, version: null, latencyMs: null, problem: null };
   try {
     await probe(opener);
@@ -258,7 +258,5 @@ export async function testStore(url: string, settings: AccessSettings): Promise<
         ? null
         : await checkPath(endpoint, opener.access).catch((cause: unknown) => cause);
     return { ...failed, problem: found instanceof EndpointFailure ? found.problem : 'other' };
-  } finally {
-    opener.dispose();
   }
 }

@@ -1,7 +1,7 @@
 import { assert } from '#base/assert.ts';
 import { idToHex } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
-import type { Disposable } from '#base/disposable.ts';
+import { type Disposable, scoped } from '#base/disposable.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { divergenceOf, removalRisk } from '#common/members/divergence.ts';
 import { type MemberAction, quorumEffect } from '#common/members/quorum.ts';
@@ -240,14 +240,10 @@ export class MemberAdmin implements Disposable {
     const leader = nodes.find((node) => node.role === 'leader');
     if (leader === undefined) throw failure('NoLeader', featuresMessage('noLeader'));
     // Only the leader can transfer the leadership.
-    const line = new MemberClient(this.#options.etcd, leader);
-    try {
-      const channel = await line.connect();
-      const request = { targetID: hexToId(input.id) };
-      await channel.unary(MaintenanceService.moveLeader, request, { timeoutMs: MOVE_TIMEOUT_MS });
-    } finally {
-      line.dispose();
-    }
+    using line = scoped(new MemberClient(this.#options.etcd, leader));
+    const channel = await line.connect();
+    const request = { targetID: hexToId(input.id) };
+    await channel.unary(MaintenanceService.moveLeader, request, { timeoutMs: MOVE_TIMEOUT_MS });
     monitor.poke();
     return {};
   }

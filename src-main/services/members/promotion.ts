@@ -1,4 +1,6 @@
 /** Sends a promotion to a member that can apply it. */
+
+import { scoped } from '#base/disposable.ts';
 import { upgradeMessage } from '#messages/upgrade.ts';
 import { ClusterService } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -38,13 +40,9 @@ export async function sendPromotion(
       upgradeMessage('connectToLeader'),
     );
   }
-  const client = new MemberClient(etcd, leader);
-  try {
-    const channel = await client.connect();
-    await channel.unary(ClusterService.memberPromote, { ID }, limits);
-  } finally {
-    client.dispose();
-  }
+  using client = scoped(new MemberClient(etcd, leader));
+  const channel = await client.connect();
+  await channel.unary(ClusterService.memberPromote, { ID }, limits);
 }
 
 function needsLeader({ monitor, hasUser }: Promoting): boolean {

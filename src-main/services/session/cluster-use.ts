@@ -1,5 +1,5 @@
 /** Infers which clusters are in use from the calls and streams, so that no client has to declare it. */
-import { type Disposable, DisposableStore } from '#base/disposable.ts';
+import { type Disposable, DisposableStore, scoped } from '#base/disposable.ts';
 import type { Feature } from './dispatcher.ts';
 import type { StreamSource } from './stream.ts';
 
@@ -18,12 +18,8 @@ export function trackUse<F extends Feature>(
     if (feature.declared[name]?.effect === 'app') continue;
     const inner = calls[name] as (...args: unknown[]) => unknown;
     calls[name] = async (input: unknown, context: unknown) => {
-      const usage = begin(input);
-      try {
-        return await inner(input, context);
-      } finally {
-        usage.dispose();
-      }
+      using _usage = scoped(begin(input));
+      return await inner(input, context);
     };
   }
   const streams: Record<string, unknown> = { ...feature.streams };

@@ -81,6 +81,10 @@ export class RecordFile<T> {
     return this.#file.close();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   #bytesAt(index: number): Promise<Buffer> {
     const [start, end] = this.#starts.slice(index, index + 2) as [number, number];
     return readAt(this.#file, start, end - start);

@@ -1,4 +1,5 @@
 import type { Clock } from '#base/clock.ts';
+import { scoped } from '#base/disposable.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import { featuresMessage } from '#messages/features.ts';
 import { DefragmentRequest, MaintenanceService, type StatusResponse } from '#proto/etcd/rpc.ts';
@@ -27,16 +28,12 @@ export async function defragment(
   committed: number,
   clock: Clock,
 ): Promise<Defragmented> {
-  const line = new MemberClient(etcd, member);
-  try {
-    const { dbSize: beforeBytes } = await caughtUp(line, member.name, committed, clock);
-    const channel = await line.connect();
-    const limits = { timeoutMs: TIMEOUT_MS };
-    await channel.unary(MaintenanceService.defragment, DefragmentRequest.create(), limits);
-    return { beforeBytes, afterBytes: (await line.status()).dbSize };
-  } finally {
-    line.dispose();
-  }
+  using line = scoped(new MemberClient(etcd, member));
+  const { dbSize: beforeBytes } = await caughtUp(line, member.name, committed, clock);
+  const channel = await line.connect();
+  const limits = { timeoutMs: TIMEOUT_MS };
+  await channel.unary(MaintenanceService.defragment, DefragmentRequest.create(), limits);
+  return { beforeBytes, afterBytes: (await line.status()).dbSize };
 }
 
 async function caughtUp(

@@ -1,5 +1,6 @@
 /** Disarms one type of alarm, after checking that its cause is gone. */
 
+import { scoped } from '#base/disposable.ts';
 import { differingNames, divergenceOf } from '#common/members/divergence.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
@@ -48,14 +49,10 @@ export async function disarm(
   signal: AbortSignal,
 ): Promise<Disarmed> {
   // The members' addresses and sizes are current only while the cluster is followed.
-  const interest = cluster.monitor.follow(() => {});
-  try {
-    // The last poll may predate a defragmentation or a removal.
-    const { nodes } = await cluster.monitor.examine({ depth: 'progress', signal });
-    return await checkAndDisarm({ ...cluster, nodes, signal }, request);
-  } finally {
-    interest.dispose();
-  }
+  using _interest = scoped(cluster.monitor.follow(() => {}));
+  // The last poll may predate a defragmentation or a removal.
+  const { nodes } = await cluster.monitor.examine({ depth: 'progress', signal });
+  return await checkAndDisarm({ ...cluster, nodes, signal }, request);
 }
 
 async function checkAndDisarm(
@@ -91,22 +88,18 @@ async function activeAlarms({ etcd, nodes, signal }: ExaminedCluster): Promise<A
   const voters = nodes.filter(({ reach, isLearner }) => reach === 'answers' && !isLearner);
   const member = voters.find(({ isWorking }) => isWorking) ?? voters[0];
   if (member === undefined) throw noStatus(nodes);
-  const line = new MemberClient(etcd, member);
-  try {
-    const limits = { timeoutMs: READ_TIMEOUT_MS, requireLeader: true, signal };
-    const unread = await line.read(KVService.range, READ, limits).then(
-      () => null,
-      (error: unknown) => error,
-    );
-    const alarms = alarmsIn((await line.status(signal)).errors);
-    // An alarm can make reads fail, but the absence of one counts only on a member that is current.
-    if (unread !== null && alarms.length === 0) throw unread;
-    const idsOf = (type: AlarmType) =>
-      alarms.flatMap((one) => (one.type === type ? one.memberId : []));
-    return { NOSPACE: idsOf('NOSPACE'), CORRUPT: idsOf('CORRUPT') };
-  } finally {
-    line.dispose();
-  }
+  using line = scoped(new MemberClient(etcd, member));
+  const limits = { timeoutMs: READ_TIMEOUT_MS, requireLeader: true, signal };
+  const unread = await line.read(KVService.range, READ, limits).then(
+    () => null,
+    (error: unknown) => error,
+  );
+  const alarms = alarmsIn((await line.status(signal)).errors);
+  // An alarm can make reads fail, but the absence of one counts only on a member that is current.
+  if (unread !== null && alarms.length === 0) throw unread;
+  const idsOf = (type: AlarmType) =>
+    alarms.flatMap((one) => (one.type === type ? one.memberId : []));
+  return { NOSPACE: idsOf('NOSPACE'), CORRUPT: idsOf('CORRUPT') };
 }
 
 /** Explains why no voter reports its status. A rejection without an error is a missing permission. */

@@ -1,4 +1,6 @@
 /** Reads what identifies the history of a key range, so that a resumed watch can detect a wipe or a restore. */
+
+import { scoped } from '#base/disposable.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { SnapshotOrigin } from '#contract/storage/storage.ts';
 import type { HistoryEvidence } from '#contract/watch/watch.ts';
@@ -47,16 +49,12 @@ async function leaderOrigin(
   );
   const leader = nodes.find(({ role }) => role === 'leader');
   if (leader === undefined) return undefined;
-  const member = new MemberClient(etcd, leader);
-  try {
-    // A deposed leader would report an old term, but it cannot serve a linearizable read.
-    const request = RangeRequest.create({ key, countOnly: true });
-    const [startTimes] = await Promise.all([
-      readStartTimes(nodes, monitor.metrics),
-      member.read(KVService.range, request, { timeoutMs: LEADER_TIMEOUT_MS }),
-    ]);
-    return await readOrigin(member, startTimes);
-  } finally {
-    member.dispose();
-  }
+  using member = scoped(new MemberClient(etcd, leader));
+  // A deposed leader would report an old term, but it cannot serve a linearizable read.
+  const request = RangeRequest.create({ key, countOnly: true });
+  const [startTimes] = await Promise.all([
+    readStartTimes(nodes, monitor.metrics),
+    member.read(KVService.range, request, { timeoutMs: LEADER_TIMEOUT_MS }),
+  ]);
+  return await readOrigin(member, startTimes);
 }

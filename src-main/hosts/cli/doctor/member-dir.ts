@@ -60,15 +60,11 @@ export async function examineMemberDir(path: string): Promise<MemberDir> {
 
 async function readDatabase(file: string): Promise<{ database: Database; isInUse: boolean }> {
   if (!(await exists(file))) return { database: 'missing', isInUse: false };
-  const handle = await openFile(file);
-  try {
-    const before = await handle.stat();
-    const database = before.size === 0 ? 'empty' : await checkDatabaseFile(handle, file);
-    const isInUse = (await handle.stat()).mtimeMs !== before.mtimeMs || (await isLocked(handle));
-    return { database, isInUse };
-  } finally {
-    await handle.close();
-  }
+  await using handle = await openFile(file);
+  const before = await handle.stat();
+  const database = before.size === 0 ? 'empty' : await checkDatabaseFile(handle, file);
+  const isInUse = (await handle.stat()).mtimeMs !== before.mtimeMs || (await isLocked(handle));
+  return { database, isInUse };
 }
 
 async function readWal(dir: string): Promise<Wal | null> {

@@ -51,27 +51,23 @@ export async function importKeys(
 ): Promise<number> {
   const folder = matchedPrefixOf(flags);
   const isPiped = file === undefined || file === '-';
-  const handle = isPiped ? await spoolStandardInput() : await open(file).catch(unreadable);
-  try {
-    const keeps = flags.dryRun !== true;
-    return await withCluster({ ...flags, keeps }, output, async (target) => {
-      const { client, clusterId } = target;
-      const source = { format: flags.format, fileName: file };
-      const { id } = await client.call('keys.importOpen', { clusterId, ...source });
-      try {
-        for await (const bytes of chunksOf(handle)) {
-          await client.call('keys.importChunk', { clusterId, id, bytes });
-        }
-        const fileName = isPiped ? undefined : basename(file);
-        return await importStaged(target, { id, fileName, folder }, flags, output);
-      } finally {
-        // The staged copy may contain secrets. A failure here must not hide the import's own result.
-        await client.call('keys.importClose', { clusterId, id }).catch(() => {});
+  await using handle = isPiped ? await spoolStandardInput() : await open(file).catch(unreadable);
+  const keeps = flags.dryRun !== true;
+  return await withCluster({ ...flags, keeps }, output, async (target) => {
+    const { client, clusterId } = target;
+    const source = { format: flags.format, fileName: file };
+    const { id } = await client.call('keys.importOpen', { clusterId, ...source });
+    try {
+      for await (const bytes of chunksOf(handle)) {
+        await client.call('keys.importChunk', { clusterId, id, bytes });
       }
-    });
-  } finally {
-    await handle.close();
-  }
+      const fileName = isPiped ? undefined : basename(file);
+      return await importStaged(target, { id, fileName, folder }, flags, output);
+    } finally {
+      // The staged copy may contain secrets. A failure here must not hide the import's own result.
+      await client.call('keys.importClose', { clusterId, id }).catch(() => {});
+    }
+  });
 }
 
 /** Reads all input before the data folder is opened, because the command that writes it may be waiting for that folder. */

@@ -1,4 +1,5 @@
 import { type Clock, systemClock } from '#base/clock.ts';
+import { scoped } from '#base/disposable.ts';
 import { CodedError, errorMessage, errorText } from '#base/errors.ts';
 import type { EndpointTest, ProfileInput } from '#contract/clusters/profiles.ts';
 import { productOf } from '#contract/clusters/store-address.ts';
@@ -32,7 +33,7 @@ export async function testEndpoints(
 ): Promise<EndpointTest[]> {
   const store = endpoints.find(productOf);
   if (store !== undefined) return [await testStore(store, settings)];
-  const access = new Access(settings);
+  using access = scoped(new Access(settings));
   if (etcdClusterId !== undefined) {
     // Credentials then go only to the members of that cluster.
     access.identity = new ClusterIdentity({
@@ -41,18 +42,14 @@ export async function testEndpoints(
       survey: (urls) => surveyAddresses(urls, access),
     });
   }
-  try {
-    const tests = await Promise.all(
-      endpoints.map((endpoint) => testEndpoint(endpoint, access, clock)),
-    );
-    const reached = tests.filter(isEtcd).map(({ endpoint }) => endpoint);
-    const { conflict } = await surveyIfSeveral(reached, access);
-    if (conflict === null) return tests;
-    const mixed = { ok: false, problem: 'mixedClusters', error: conflict.message } as const;
-    return tests.map((test) => (isEtcd(test) ? { ...test, ...mixed } : test));
-  } finally {
-    access.dispose();
-  }
+  const tests = await Promise.all(
+    endpoints.map((endpoint) => testEndpoint(endpoint, access, clock)),
+  );
+  const reached = tests.filter(isEtcd).map(({ endpoint }) => endpoint);
+  const { conflict } = await surveyIfSeveral(reached, access);
+  if (conflict === null) return tests;
+  const mixed = { ok: false, problem: 'mixedClusters', error: conflict.message } as const;
+  return tests.map((test) => (isEtcd(test) ? { ...test, ...mixed } : test));
 }
 
 /**
@@ -107,7 +104,7 @@ async function testEndpoint(text: string, access: Access, clock: Clock): Promise
 
 async function checkEtcd(endpoint: Endpoint, access: Access, clock: Clock): Promise<EtcdTest> {
   const { url } = endpoint;
-  const etcd = new EtcdConnection([url], { access });
+  using etcd = scoped(new EtcdConnection([url], { access }));
   try {
     const version = await readVersion(etcd, url);
     await checkUser(etcd, url);
@@ -132,8 +129,6 @@ async function checkEtcd(endpoint: Endpoint, access: Access, clock: Clock): Prom
       throw new EndpointFailure('partialApi', clustersMessage('testPartialApi', { cause }));
     }
     throw await diagnoseCall(endpoint, error, access);
-  } finally {
-    etcd.dispose();
   }
 }
 

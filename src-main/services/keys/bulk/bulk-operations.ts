@@ -317,12 +317,8 @@ export class BulkOperations implements Disposable {
   skippedKeys(id: string, sink: StreamSink<SkippedKey[]>): StreamSource {
     const folder = this.#folder;
     return pausable(sink, async function* () {
-      const journal = await folder.open(id);
-      try {
-        for await (const keys of journal.skippedKeys()) yield [...keys];
-      } finally {
-        await journal.close();
-      }
+      await using journal = await folder.open(id);
+      for await (const keys of journal.skippedKeys()) yield [...keys];
     });
   }
 

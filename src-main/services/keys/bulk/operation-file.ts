@@ -157,6 +157,10 @@ export class OperationFile implements BulkJournal {
     await Promise.all([this.#records.close(), this.#closePendingFile()]);
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   async #closePendingFile(): Promise<void> {
     const file = this.#pendingFile;
     this.#pendingFile = null;

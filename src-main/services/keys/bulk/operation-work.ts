@@ -86,12 +86,8 @@ export async function* undoStepsToCheck(
 ): AsyncGenerator<BulkStep, undefined> {
   yield* unsentSteps(work.journal);
   const later = await addEarlierUndos(folder, work, new LaterWrites());
-  const undone = await folder.open(work.target.id);
-  try {
-    yield* undoSteps(undone, undoPosition(work.journal), later);
-  } finally {
-    await undone.close();
-  }
+  await using undone = await folder.open(work.target.id);
+  yield* undoSteps(undone, undoPosition(work.journal), later);
 }
 
 /** Returns the fields that the undo of an edit adds to its work; none for a bulk operation. Throws Conflict. */
@@ -209,13 +205,9 @@ function remainingUndo(
   }
   async function* steps(): AsyncGenerator<BulkStep, undefined> {
     const from = undoPosition(journal);
-    const undone = await folder.open(target.id);
-    try {
-      later ??= await readLater(undone);
-      yield* undoSteps(undone, from, later);
-    } finally {
-      await undone.close();
-    }
+    await using undone = await folder.open(target.id);
+    later ??= await readLater(undone);
+    yield* undoSteps(undone, from, later);
   }
   async function revise(pending: readonly BulkStep[]): Promise<readonly BulkStep[]> {
     const writes = later ?? (await folder.withJournal(target.id, readLater));

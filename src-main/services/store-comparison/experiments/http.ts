@@ -1,5 +1,6 @@
 /** Experiments over HTTP: health checks, metrics, the v2 API, and the JSON gateway, which also creates the users. */
 import { prefixEnd } from '#base/bytes.ts';
+import { scoped } from '#base/disposable.ts';
 import { errorMessage } from '#base/errors.ts';
 import { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
@@ -205,15 +206,13 @@ async function as(
   attempt: (etcd: EtcdConnection) => Promise<unknown>,
 ): Promise<string | null> {
   const user = { name: 'ann', password };
-  const etcd = new EtcdConnection([url], { access: new Access({ user }) });
+  using etcd = scoped(new EtcdConnection([url], { access: new Access({ user }) }));
   try {
     await attempt(etcd);
     return null;
   } catch (error) {
     experiment.signal.throwIfAborted();
     return errorMessage(error);
-  } finally {
-    etcd.dispose();
   }
 }
 

@@ -1,4 +1,6 @@
 /** Experiments on quorum and elections. Each runs on a temporary cluster, because members have to fail. */
+
+import { scoped } from '#base/disposable.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { compareMod } from '../../keys/keys.ts';
 import type { ExperimentRun } from './experiment-run.ts';
@@ -213,19 +215,12 @@ async function countUp(
   url: string,
   { key, rounds }: { key: Buffer; rounds: number },
 ): Promise<void> {
-  const etcd = new EtcdConnection([url]);
-  try {
-    for (let done = 0; done < rounds;) {
-      const [kv] = (await etcd.range({ key }, { signal })).kvs;
-      const next = Number(kv?.value.toString() ?? 0) + 1;
-      const compare = [compareMod(key, kv?.modRevision ?? 0)];
-      const { succeeded } = await etcd.txn(
-        { compare, success: [putOp(key, `${next}`)] },
-        { signal },
-      );
-      if (succeeded) done += 1;
-    }
-  } finally {
-    etcd.dispose();
+  using etcd = scoped(new EtcdConnection([url]));
+  for (let done = 0; done < rounds;) {
+    const [kv] = (await etcd.range({ key }, { signal })).kvs;
+    const next = Number(kv?.value.toString() ?? 0) + 1;
+    const compare = [compareMod(key, kv?.modRevision ?? 0)];
+    const { succeeded } = await etcd.txn({ compare, success: [putOp(key, `${next}`)] }, { signal });
+    if (succeeded) done += 1;
   }
 }

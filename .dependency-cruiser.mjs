@@ -8,6 +8,7 @@ const ANYWHERE = main(
   'base/byte-order.ts',
   'base/duration.ts',
   'base/message.ts',
+  'base/or-else.ts',
   'base/text-encoding.ts',
   'postgres/',
 );

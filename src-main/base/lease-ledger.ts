@@ -5,9 +5,10 @@
  *
  *     {"pid":4711,"writtenAtMs":1800000000000,"silentStreamAtMs":0,"holds":[{"id":"7","ttl":10,…}]}
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFileSync } from './fs/atomic-file.ts';
+import { namesIn } from './fs/entries.ts';
 import { checkPid } from './fs/liveness.ts';
 import { isAlive } from './fs/process-stat.ts';
 
@@ -139,14 +140,6 @@ function readFolder(folder: string, exceptName?: string): Ledger[] {
     .filter((name) => name.endsWith(EXTENSION) && name !== exceptName)
     .flatMap((name) => readLedger(join(folder, name)) ?? [])
     .map((ledger) => (isAlive(ledger.pid) ? ledger : disconnected(ledger)));
-}
-
-function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
 }
 
 /** The file is not synced, so it may be damaged after a power loss, which its clients have not survived either. */

@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from './clock.ts';
 import { replaceFileSync } from './fs/atomic-file.ts';
+import { orElse } from './or-else.ts';
 
 const PAUSED = 'paused';
 
@@ -57,10 +58,6 @@ function write(file: string, content: string | number): void {
 }
 
 function read(file: string): string {
-  try {
-    // The file is usually missing, and an exception would cost ten times as much as this check.
-    return existsSync(file) ? readFileSync(file, 'latin1').trim() : '';
-  } catch {
-    return '';
-  }
+  // The file is usually missing, and an exception would cost ten times as much as this check.
+  return existsSync(file) ? orElse(() => readFileSync(file, 'latin1').trim(), '') : '';
 }

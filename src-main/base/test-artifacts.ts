@@ -1,6 +1,6 @@
 /** The folder that a failed test keeps (hosts/testing/keep.ts). */
-import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { isFile } from './fs/entries.ts';
 
 export const SNAPSHOT_ARTIFACT = 'snapshot.db';
 export const REQUESTS_ARTIFACT = 'requests.jsonl';
@@ -18,12 +18,4 @@ export function findSnapshotArtifact(path: string): string {
 export function findRequestsArtifact(snapshot: string): string | undefined {
   const requests = join(dirname(snapshot), REQUESTS_ARTIFACT);
   return basename(snapshot) === SNAPSHOT_ARTIFACT && isFile(requests) ? requests : undefined;
-}
-
-function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
 }

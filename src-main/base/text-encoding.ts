@@ -1,5 +1,7 @@
 /** Turns bytes into text. Text is UTF-8 unless its byte order mark or the user says otherwise, and nothing is guessed. */
 
+import { orElse } from './or-else.ts';
+
 /** The part of TextDecoder that reads a file. */
 export type Decoder = new (
   encoding: string,
@@ -50,11 +52,7 @@ function* decodeUntilInvalid(
   decoder: InstanceType<Decoder>,
 ): Generator<string | null> {
   const decode = (piece?: Uint8Array) => {
-    try {
-      return decoder.decode(piece, { stream: piece !== undefined });
-    } catch {
-      return null;
-    }
+    return orElse(() => decoder.decode(piece, { stream: piece !== undefined }), null);
   };
   for (const piece of pieces) yield decode(piece);
   yield decode();

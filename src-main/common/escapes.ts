@@ -1,5 +1,7 @@
 /** Converts keys and values between bytes and readable text without loss, for both the UI and the command line. */
 
+import { orElse } from '#base/or-else.ts';
+
 const SIMPLE_ESCAPES: ReadonlyMap<number, string> = new Map([
   [0x09, '\\t'],
   [0x0a, '\\n'],
@@ -45,11 +47,7 @@ const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Returns the text, or null if the bytes are not valid UTF-8. */
 export function utf8Decode(bytes: Uint8Array): string | null {
-  try {
-    return STRICT_UTF8.decode(bytes);
-  } catch {
-    return null;
-  }
+  return orElse(() => STRICT_UTF8.decode(bytes), null);
 }
 
 /**

@@ -19,6 +19,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { systemErrorCode } from '../errors.ts';
+import { orElse } from '../or-else.ts';
 import { isForeign, type Owner, ownOrigin } from './liveness.ts';
 
 /** Without hard links (FAT) a lock is a folder with this file in it, because a rename never replaces a non-empty folder. */
@@ -138,11 +139,7 @@ function parseHolder(content: string): LockHolder | undefined {
 function openExclusively(file: string, platform: NodeJS.Platform): number | null {
   const flag = EXCLUSIVE[platform];
   if (flag === undefined) return null;
-  try {
-    return openSync(file, constants.O_CREAT | constants.O_RDWR | flag, 0o600);
-  } catch {
-    return null;
-  }
+  return orElse(() => openSync(file, constants.O_CREAT | constants.O_RDWR | flag, 0o600), null);
 }
 
 /** Returns whether a process has the guard file open exclusively, or null if that is unknown. */

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { systemErrorCode } from '../errors.ts';
+import { orElse } from '../or-else.ts';
 
 export interface ProcessStat {
   /** The process has exited. In a container without an init process it may remain a zombie forever. */
@@ -46,11 +47,7 @@ export function processStat(pid: number): ProcessStat | undefined {
 
 /** Identifies the container in which pids are valid. Returns undefined on systems without /proc. */
 export function pidNamespace(): string | undefined {
-  try {
-    return readlinkSync('/proc/self/ns/pid');
-  } catch {
-    return undefined;
-  }
+  return orElse(() => readlinkSync('/proc/self/ns/pid'), undefined);
 }
 
 function allPids(): number[] {
@@ -68,11 +65,10 @@ export function startedWith(variable: string, group?: number): number[] {
       Number(stat.startTicks) < ownTicks
     )
       return false;
-    try {
-      return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(variable);
-    } catch {
-      return false;
-    }
+    return orElse(
+      () => readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0').includes(variable),
+      false,
+    );
   });
 }
 

@@ -1,7 +1,9 @@
 /** Reads Linux's table of TCP sockets and finds the processes that hold them. */
-import { readdirSync, readlinkSync } from 'node:fs';
+import { readlinkSync } from 'node:fs';
 import { readFile, readlink } from 'node:fs/promises';
 import { setImmediate as nextTick } from 'node:timers/promises';
+import { namesIn } from '../fs/entries.ts';
+import { orElse } from '../or-else.ts';
 
 /** The search is bounded, because a socket's owner is only informational. */
 const MAX_PROCESSES_SEARCHED = 20_000;
@@ -63,7 +65,8 @@ export async function heldSockets(pid: number, inodes: ReadonlySet<string>): Pro
       await nextTick();
       sliceEndMs = performance.now() + SLICE_MS;
     }
-    const inode = /^socket:\[(\d+)\]$/.exec(targetOf(`/proc/${pid}/fd/${fd}`))?.[1];
+    const target = orElse(() => readlinkSync(`/proc/${pid}/fd/${fd}`), '');
+    const inode = /^socket:\[(\d+)\]$/.exec(target)?.[1];
     if (inode !== undefined && inodes.has(inode) && held.add(inode).size === inodes.size) break;
   }
   return [...held];
@@ -87,27 +90,6 @@ export async function executableOf(pid: number): Promise<string> {
   return path.replace(/ \(deleted\)$/, '');
 }
 
-/** Processes start and exit during the search, so an unreadable folder counts as empty. */
-function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
-
-function targetOf(link: string): string {
-  try {
-    return readlinkSync(link);
-  } catch {
-    return '';
-  }
-}
-
-async function textOf(file: string): Promise<string> {
-  try {
-    return await readFile(file, 'utf8');
-  } catch {
-    return '';
-  }
+function textOf(file: string): Promise<string> {
+  return readFile(file, 'utf8').catch(() => '');
 }

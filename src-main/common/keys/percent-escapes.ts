@@ -2,6 +2,8 @@
  * Reads URL-encoded keys, such as those of Dubbo's registry, for display and search. A key is decoded only once, and its
  * decoded text never identifies it.
  */
+
+import { orElse } from '#base/or-else.ts';
 import { hasHidden } from '../escapes.ts';
 
 /** The escapes of one character, as a half-open range. */
@@ -22,12 +24,8 @@ const encoder = new TextEncoder();
 
 /** Returns the character of a sequence, or null if it is invalid, invisible or never encoded. */
 function decodeSequence(sequence: string): string | null {
-  try {
-    const char = decodeURIComponent(sequence);
-    return UNRESERVED.test(char) || hasHidden(char) ? null : char;
-  } catch {
-    return null;
-  }
+  const char = orElse(() => decodeURIComponent(sequence), null);
+  return char === null || UNRESERVED.test(char) || hasHidden(char) ? null : char;
 }
 
 export function percentEscapes(text: string): PercentEscape[] {

@@ -1,4 +1,6 @@
 // Decides whether a value is text, for the viewer, previews, searches and filters alike.
+
+import { orElse } from '#base/or-else.ts';
 import { markedEncoding } from '#base/text-encoding.ts';
 import { fromBase64 } from '../bytes.ts';
 import { utf8Decode } from '../escapes.ts';
@@ -29,12 +31,8 @@ export function textOf(value: Uint8Array): string | null {
 
 /** Returns the text of a value in one encoding, or null if it is invalid or has control characters there. */
 export function textIn(value: Uint8Array, encoding: string): string | null {
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(value);
-    return /(?![\t\r\n])\p{Cc}/u.test(text) ? null : text;
-  } catch {
-    return null;
-  }
+  const text = orElse(() => new TextDecoder(encoding, { fatal: true }).decode(value), null);
+  return text === null || /(?![\t\r\n])\p{Cc}/u.test(text) ? null : text;
 }
 
 /** Returns the decoded bytes if a text is probably base64, and otherwise null. */

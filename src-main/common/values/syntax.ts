@@ -2,6 +2,8 @@
  * Judges two versions of a text as the parser of their own format would. `readTrees` cannot, because it uses the most
  * lenient reader that fits both: `{"up": true}` and `{'up': True}` are the same tree, but only the first is JSON.
  */
+
+import { succeeds } from '#base/or-else.ts';
 import type { CompareSummary } from '#contract/compare/compare.ts';
 import { displayBytes } from '../escapes.ts';
 import { startsLikeSettings, type ValueTree } from './tree/read.ts';
@@ -99,10 +101,5 @@ function mayBeProperties(key: Uint8Array, [before]: readonly [string, string]): 
 }
 
 function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => JSON.parse(text));
 }

@@ -1,5 +1,7 @@
 /** Applies one window's change to saved state that another window may have changed in the meantime. */
 
+import { orElse } from '#base/or-else.ts';
+
 export interface Versions<T> {
   /** The state that the window saw. */
   base: T;
@@ -39,11 +41,7 @@ export function mergeList<T>(
 
 /** Returns the JSON value of an entry, or undefined if the entry is missing or is not JSON. */
 export function parseEntry(text: string | null): unknown {
-  try {
-    return text === null ? undefined : JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return text === null ? undefined : orElse(() => JSON.parse(text), undefined);
 }
 
 export function isRecord(value: unknown): value is Record<string, unknown> {

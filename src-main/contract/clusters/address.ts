@@ -70,9 +70,5 @@ export function hasWrongPort(text: string): boolean {
 
 /** Normalizes a host as certificates and resolvers do: "Bücher.example" becomes "xn--bcher-kva.example". */
 function plainHost(typed: string): string | null {
-  try {
-    return new URL(`http://${typed}`).hostname;
-  } catch {
-    return null;
-  }
+  return URL.parse(`http://${typed}`)?.hostname ?? null;
 }

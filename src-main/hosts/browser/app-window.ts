@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { homedir } from 'node:os';
 import { posix, win32 } from 'node:path';
+import { succeeds } from '#base/or-else.ts';
 import { openUrl } from './open-url.ts';
 
 /** A browser that cannot show a window (as root, or without a display) exits with an error within this time. */
@@ -79,12 +80,7 @@ export async function openAppWindow(url: string): Promise<void> {
 }
 
 function isProgram(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => accessSync(path, constants.X_OK));
 }
 
 /** If the browser is already running, the new process hands the URL over and exits with 0. */

@@ -1,6 +1,8 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
+import { isFile } from '#base/fs/entries.ts';
+import { orElse } from '#base/or-else.ts';
 import { hasDisplay } from './display.ts';
 import type { DownloadOptions } from './window/download.ts';
 import { NO_WINDOW, type NoWindow } from './window/no-window.ts';
@@ -42,11 +44,10 @@ export async function findElectron(options: DownloadOptions): Promise<string | N
 }
 
 function electronPackageDir(): string | null {
-  try {
-    return dirname(createRequire(import.meta.url).resolve('electron/package.json'));
-  } catch {
-    return null;
-  }
+  return orElse(
+    () => dirname(createRequire(import.meta.url).resolve('electron/package.json')),
+    null,
+  );
 }
 
 /** Locates the binary as electron/index.js does, but without its blocking download. */
@@ -64,17 +65,5 @@ export function installedBinary(packageDir: string | null, env: NodeJS.ProcessEn
 
 /** The installer writes path.txt last, so a binary without it may be incomplete. */
 function recordedName(packageDir: string): string | undefined {
-  try {
-    return readFileSync(join(packageDir, 'path.txt'), 'utf8');
-  } catch {
-    return undefined;
-  }
-}
-
-function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
+  return orElse(() => readFileSync(join(packageDir, 'path.txt'), 'utf8'), undefined);
 }

@@ -2,6 +2,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { type Readable, Writable } from 'node:stream';
 import { CodedError } from '#base/errors.ts';
+import { succeeds } from '#base/or-else.ts';
 import { type Output, UsageError } from './output/output.ts';
 import { cutItems } from './output/terminal.ts';
 
@@ -35,12 +36,7 @@ export function canPrompt(): boolean {
 /** Like `canPrompt`, for a command that has read its standard input. cron and CI have no terminal to open. */
 function canPromptAfterInput(): boolean {
   if (process.stderr.isTTY !== true || lacksConsoleInput()) return false;
-  try {
-    closeSync(openSync(TERMINAL, 'r'));
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => closeSync(openSync(TERMINAL, 'r')));
 }
 
 /** Resolves with the line that the user typed, or null after Ctrl-C or Ctrl-D. A secret is not echoed. */

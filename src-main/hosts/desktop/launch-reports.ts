@@ -10,6 +10,7 @@ import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { settlesWithin } from '#base/clock.ts';
+import { orElse, succeeds } from '#base/or-else.ts';
 
 /** The launcher passes the id in this variable. */
 export const LAUNCH_ID = 'RAFTDECK_LAUNCH_ID';
@@ -59,11 +60,7 @@ export function reportIn(line: string, launchId: string): LaunchReport | null {
   const prefix = `launch ${launchId} `;
   const start = line.indexOf(prefix);
   if (start < 0) return null;
-  try {
-    return reportSchema.parse(JSON.parse(line.slice(start + prefix.length)));
-  } catch {
-    return null;
-  }
+  return orElse(() => reportSchema.parse(JSON.parse(line.slice(start + prefix.length))), null);
 }
 
 /** The app's side. Without a launch id, as after a start from the desktop, it only tracks whether the start is over. */
@@ -87,12 +84,9 @@ export class LaunchReporter {
     if (this.#isOver) return false;
     this.#isOver = isFinal(report);
     if (this.#launchId === undefined) return false;
-    try {
-      appendFileSync(this.#file, `launch ${this.#launchId} ${JSON.stringify(report)}\n`);
-      return true;
-    } catch {
-      return false;
-    }
+    return succeeds(() =>
+      appendFileSync(this.#file, `launch ${this.#launchId} ${JSON.stringify(report)}\n`),
+    );
   }
 
   /** Suspends the launcher's timeout during work that may prompt the user. */

@@ -1,5 +1,6 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { extname, isAbsolute, join, relative, sep } from 'node:path';
+import { orElse } from '#base/or-else.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   '.css': 'text/css; charset=utf-8',
@@ -48,12 +49,8 @@ export class StaticFiles {
 
 /** Returns null for path traversal in any encoding, hidden files and drive letters. */
 export function toRelativePath(pathname: string): string | null {
-  let decoded: string;
-  try {
-    decoded = decodeURIComponent(pathname);
-  } catch {
-    return null;
-  }
+  const decoded = orElse(() => decodeURIComponent(pathname), null);
+  if (decoded === null) return null;
   if (!decoded.startsWith('/') || /[\0\\:]/.test(decoded)) return null;
   const parts = decoded.slice(1).split('/');
   if (parts.length === 1 && parts[0] === '') return 'index.html';

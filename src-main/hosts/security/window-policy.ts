@@ -63,13 +63,13 @@ export const EXTERNAL_HOSTS: ReadonlySet<string> = new Set([
 
 /** Returns whether a URL belongs to the app. */
 export function isAppUrl(url: string): boolean {
-  const parsed = parse(url);
+  const parsed = URL.parse(url);
   return parsed !== null && parsed.protocol === `${APP_SCHEME}:` && parsed.host === 'raftdeck';
 }
 
 /** The window may reload the app, but never navigate away from it. */
 export function isAllowedNavigation(url: string): boolean {
-  const parsed = parse(url);
+  const parsed = URL.parse(url);
   if (parsed === null || !isAppUrl(url)) return false;
   return parsed.pathname === '/' || parsed.pathname === '/index.html';
 }
@@ -106,7 +106,7 @@ export function isTrustedSender(sender: IpcSender): boolean {
 
 /** Returns the URL to open in the user's browser, or null if it is not allowed. */
 export function externalUrl(url: string): string | null {
-  const parsed = parse(url);
+  const parsed = URL.parse(url);
   if (parsed === null || parsed.protocol !== 'https:') return null;
   if (parsed.username !== '' || parsed.password !== '' || parsed.port !== '') return null;
   return EXTERNAL_HOSTS.has(parsed.hostname) ? parsed.href : null;
@@ -118,7 +118,7 @@ export async function appResponse(
   files: StaticFiles,
 ): Promise<Response> {
   const headers = { ...securityHeaders("'none'"), 'Cache-Control': 'no-store' };
-  const parsed = parse(request.url);
+  const parsed = URL.parse(request.url);
   if (parsed === null || !isAppUrl(request.url) || request.method !== 'GET') {
     return new Response('Forbidden', { status: 403, headers });
   }
@@ -127,12 +127,4 @@ export async function appResponse(
   return new Response(new Uint8Array(file.content), {
     headers: { ...headers, 'Content-Type': file.type },
   });
-}
-
-function parse(url: string): URL | null {
-  try {
-    return new URL(url);
-  } catch {
-    return null;
-  }
 }

@@ -1,6 +1,7 @@
 /** Finds client credentials for an etcd pod, in its Secrets or on its node. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
+import { orElse } from '#base/or-else.ts';
 import type { KubeCredentials } from '#contract/clusters/kubernetes.ts';
 import type { SecretFile } from '#contract/clusters/secret-file.ts';
 import { pemBlocks } from '../tls/pem.ts';
@@ -128,21 +129,13 @@ function hasSigned(authority: Found, { chain }: Found): boolean {
 const isForClients = ({ file }: Found) => FOR_CLIENTS.test(`${file.name}/${file.key}`);
 
 function certificatesOf(text: Buffer): X509Certificate[] {
-  try {
-    const blocks = pemBlocks(text).filter(({ label }) => label === 'CERTIFICATE');
-    return blocks.map((block) => new X509Certificate(block.text));
-  } catch {
-    // etcd cannot use a malformed certificate either.
-    return [];
-  }
+  const blocks = pemBlocks(text).filter(({ label }) => label === 'CERTIFICATE');
+  // etcd cannot use a malformed certificate either.
+  return orElse(() => blocks.map((block) => new X509Certificate(block.text)), []);
 }
 
 function belongs(text: Buffer, certificate: X509Certificate): boolean {
   if (!text.includes('PRIVATE KEY-----')) return false;
-  try {
-    return certificate.checkPrivateKey(createPrivateKey(text));
-  } catch {
-    // The key is encrypted or malformed.
-    return false;
-  }
+  // The key may be encrypted or malformed.
+  return orElse(() => certificate.checkPrivateKey(createPrivateKey(text)), false);
 }

@@ -6,6 +6,7 @@ import type { SecureContext } from 'node:tls';
 import { errorMessage } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
 import type { Message, Text } from '#base/message.ts';
+import { orElse } from '#base/or-else.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import { RemoteError } from '../errors.ts';
 import { decoded, type PemBlock, pemBlocks } from './pem.ts';
@@ -171,11 +172,7 @@ function parse(certificate: string | Buffer, index: number, count: number, what:
 
 /** Converts a PEM or DER certificate (a Windows .cer file) to PEM. Returns null for anything else. */
 function asPem(certificate: string | Buffer): string | null {
-  try {
-    return new X509Certificate(certificate).toString();
-  } catch {
-    return null;
-  }
+  return orElse(() => new X509Certificate(certificate).toString(), null);
 }
 
 function pfxProblem(error: Error): RemoteError {

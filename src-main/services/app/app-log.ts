@@ -2,6 +2,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rotateIfLarger } from '#base/fs/log-rotation.ts';
 import type { Logger } from '#base/logger.ts';
+import { orElse } from '#base/or-else.ts';
 
 const FILE = 'app.log';
 const MAX_BYTES = 1024 * 1024;
@@ -48,11 +49,7 @@ export class AppLog implements Logger {
 
   /** Returns the most recent lines, oldest first. */
   lines(limit: number): string[] {
-    try {
-      return readFileSync(this.#file, 'utf8').trimEnd().split('\n').slice(-limit);
-    } catch {
-      return [];
-    }
+    return orElse(() => readFileSync(this.#file, 'utf8').trimEnd().split('\n').slice(-limit), []);
   }
 
   #log(level: Level, message: string, fields: Record<string, unknown> | undefined): void {

@@ -1,6 +1,7 @@
 /** Finds the command line's absolute paths for a scheduler, which has only a minimal PATH. */
 import { realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join } from 'node:path';
+import { orElse } from '#base/or-else.ts';
 
 /** fnm and package managers add links that last only as long as one shell or script. */
 const SHORT_LIVED = /fnm_multishells|node_modules|[/\\](yarn--|xfs-)/;
@@ -49,9 +50,5 @@ export function stableNodePath(
 }
 
 function targetOf(link: string): string | null {
-  try {
-    return realpathSync(link);
-  } catch {
-    return null;
-  }
+  return orElse(() => realpathSync(link), null);
 }

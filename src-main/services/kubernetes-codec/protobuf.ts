@@ -1,5 +1,6 @@
 // Decodes a protobuf message into the JSON that Go would write for the same struct.
 import { isUtf8 } from 'node:buffer';
+import { orElse } from '#base/or-else.ts';
 import {
   FIXED64,
   findField,
@@ -143,11 +144,8 @@ export class ProtobufDecoder {
     const object = this.message(field, custom?.fields ?? this.#schema.message(type));
     if (custom === undefined && !(ENTIRE_VALUE in object)) return object;
     if (Object.keys(object).some(isUndecodedName)) return object;
-    try {
-      return custom === undefined ? (object[ENTIRE_VALUE] ?? []) : custom.convert(object);
-    } catch {
-      return undefined;
-    }
+    if (custom === undefined) return object[ENTIRE_VALUE] ?? [];
+    return orElse(() => custom.convert(object), undefined);
   }
 }
 

@@ -5,6 +5,7 @@ import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { rotateLog } from '#base/fs/log-rotation.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
 import type { Logger } from '#base/logger.ts';
+import { orElse } from '#base/or-else.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { ownerHint } from '#supervisor/owner-hint.ts';
@@ -52,11 +53,7 @@ export class JsonFile<T> {
   /** Like `read`, but leaves an invalid file in place, for a caller that does not hold the data folder. */
   async peek(): Promise<T | null | 'invalid'> {
     const text = await this.#readText();
-    try {
-      return text === null ? null : this.#schema.parse(JSON.parse(text));
-    } catch {
-      return 'invalid';
-    }
+    return text === null ? null : orElse(() => this.#schema.parse(JSON.parse(text)), 'invalid');
   }
 
   async #readText(): Promise<string | null> {

@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { z } from 'zod';
 import { systemErrorCode } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
+import { orElse } from '#base/or-else.ts';
 import type { LostSnapshot } from '#contract/snapshots/info.ts';
 
 const schema = z.object({
@@ -18,11 +19,7 @@ export type SnapshotSource = z.infer<typeof schema>;
 
 /** Returns null if the text is damaged. */
 export function parseSource(text: string): SnapshotSource | null {
-  try {
-    return schema.parse(JSON.parse(text));
-  } catch {
-    return null;
-  }
+  return orElse(() => schema.parse(JSON.parse(text)), null);
 }
 
 /** Returns why the file is not the one that was opened. Null leaves any other problem to the attempt to open it. */

@@ -4,6 +4,7 @@ import { pipeline, Readable, type Transform } from 'node:stream';
 import { constants, crc32, createGunzip, createInflateRaw, gunzipSync } from 'node:zlib';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
+import { orElse } from '#base/or-else.ts';
 import { type FileFormat, formatOf, HEAD_BYTES } from '#common/snapshots/formats.ts';
 import { type ArchiveFormat, MAX_UNPACKED_GIB } from '#contract/snapshots/info.ts';
 import { snapshotsMessage } from '#messages/snapshots.ts';
@@ -288,9 +289,5 @@ function noEntries(path: string): Error {
 }
 
 function formatInGzip(head: Buffer): FileFormat | null {
-  try {
-    return formatOf(gunzipSync(head.subarray(0, PEEK_BYTES), ZLIB_OPTIONS));
-  } catch {
-    return 'gz';
-  }
+  return orElse(() => formatOf(gunzipSync(head.subarray(0, PEEK_BYTES), ZLIB_OPTIONS)), 'gz');
 }

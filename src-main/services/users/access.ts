@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
+import { orElse } from '#base/or-else.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
 import type { CurrentUser } from '#contract/users/users.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -79,11 +80,7 @@ export class ClusterAccess implements ProbePermissions {
 
   /** Null if the connection names no user, or its certificate cannot be read. */
   get name(): string | null {
-    try {
-      return this.#sources.name();
-    } catch {
-      return null;
-    }
+    return orElse(() => this.#sources.name(), null);
   }
 
   /** Increases whenever the user or the role may have changed. Only a read of the permissions notices a changed role. */

@@ -1,5 +1,6 @@
 /** The evidence of the history that `keys watch --resume` keeps in its position file, between two runs. */
 import { z } from 'zod';
+import { orElse } from '#base/or-else.ts';
 import { type WatchEventView, type Witness, witnessSchema } from '#contract/watch/watch.ts';
 import { valueHash } from '#remote/watch/watch-evidence.ts';
 import { originSchema } from '../backups/origins.ts';
@@ -32,9 +33,5 @@ export function afterEvents(before: Witness, events: readonly WatchEventView[]):
 
 /** Returns null if the text is not valid evidence. */
 export function parseEvidence(json: string): Evidence | null {
-  try {
-    return evidenceSchema.parse(JSON.parse(json));
-  } catch {
-    return null;
-  }
+  return orElse(() => evidenceSchema.parse(JSON.parse(json)), null);
 }

@@ -1,4 +1,6 @@
 /** Decides whether a shell's variables name the cluster that a command is about to contact. */
+
+import { orElse } from '#base/or-else.ts';
 import { selectedBy } from '#common/clusters/names.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { ADDRESS_VARIABLES, type AddressVariable, addressesIn } from './address.ts';
@@ -48,12 +50,8 @@ function hasName(destination: Destination, name: string): boolean {
 
 function hasAnyAddress({ endpoints, isTunnelled }: Destination, urls: readonly string[]): boolean {
   const isOwn = (url: string): boolean => {
-    try {
-      return endpoints.some((own) => isSameSocket(own, url));
-    } catch {
-      // An invalid address names no cluster.
-      return false;
-    }
+    // An invalid address names no cluster.
+    return orElse(() => endpoints.some((own) => isSameSocket(own, url)), false);
   };
   return !isTunnelled && urls.some(isOwn);
 }

@@ -1,6 +1,7 @@
 /** Explains why Electron exited before its window opened, from its output and the system's settings. */
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { orElse } from '#base/or-else.ts';
 import type { ChildExit } from '#supervisor/launcher.ts';
 import { shellQuote } from '../environment.ts';
 import { asDetail, NO_WINDOW, type NoWindow } from './no-window.ts';
@@ -70,10 +71,6 @@ function unprivilegedHelper(electronPath: string): string | null {
 
 function forbidsNamespaces(sysctlDir: string): boolean {
   return Object.entries(RESTRICTIONS).some(([name, value]) => {
-    try {
-      return readFileSync(join(sysctlDir, name), 'utf8').trim() === value;
-    } catch {
-      return false;
-    }
+    return orElse(() => readFileSync(join(sysctlDir, name), 'utf8').trim() === value, false);
   });
 }

@@ -1,6 +1,7 @@
 /** Translates npm's network settings for Electron's installer, so that it can download wherever `npm ci` could. */
 import { readFileSync } from 'node:fs';
 import spawn from 'cross-spawn';
+import { orElse } from '#base/or-else.ts';
 
 const NPM_TIMEOUT_MS = 15_000;
 /** The schemes that the installer's HTTP client supports. With any other it would silently connect directly. */
@@ -90,9 +91,5 @@ function proxyUrl(given: string): string {
 
 /** npm and Node also ignore a certificate file that is missing. */
 function readIfPossible(path: string | undefined): string {
-  try {
-    return path ? readFileSync(path, 'utf8') : '';
-  } catch {
-    return '';
-  }
+  return path ? orElse(() => readFileSync(path, 'utf8'), '') : '';
 }

@@ -3,13 +3,14 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '#base/errors.ts';
 import { cleanUp, sweepDiscarded } from '#base/fs/clean-up.ts';
+import { namesIn } from '#base/fs/entries.ts';
 import type { Logger } from '#base/logger.ts';
 import {
   isAbandonedScratch,
   isScratchName,
   sweepScratchFolders,
 } from '../../shared/scratch-folder.ts';
-import { findClaimant, listsBelow, namesIn, pathsIn } from './operation-claim.ts';
+import { findClaimant, listsBelow, pathsIn } from './operation-claim.ts';
 import { STAGING_FOLDER } from './staging-folder.ts';
 
 /** Call this at startup. It skips the files of running processes. Failures are only logged. */

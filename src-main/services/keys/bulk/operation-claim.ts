@@ -8,11 +8,12 @@
  *     claim-<uuid>/continue   an empty file. Deleting it cancels the operation, which also works on a full disk
  */
 import { randomInt, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Disposable } from '#base/disposable.ts';
 import { cleanUpSync } from '#base/fs/clean-up.ts';
+import { namesIn } from '#base/fs/entries.ts';
 import {
   createLock,
   isGuardHeld,
@@ -203,13 +204,4 @@ export function claimedBy(
 
 export function pathsIn(folder: string): string[] {
   return namesIn(folder).map((name) => join(folder, name));
-}
-
-/** Returns no names for a missing folder. */
-export function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
 }

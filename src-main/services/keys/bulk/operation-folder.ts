@@ -17,6 +17,7 @@ import { join } from 'node:path';
 import type { Disposable } from '#base/disposable.ts';
 import { type CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, warnOfLeftover } from '#base/fs/clean-up.ts';
+import { namesIn } from '#base/fs/entries.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { keysMessage } from '#messages/keys.ts';
 import { ownerHint } from '#supervisor/owner-hint.ts';
@@ -29,7 +30,6 @@ import {
   claimedBy,
   clusterIdOf,
   findClaimant,
-  namesIn,
   OperationClaim,
   requestCancel,
 } from './operation-claim.ts';

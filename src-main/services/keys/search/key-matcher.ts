@@ -4,6 +4,7 @@
  * than starting a worker.
  */
 import type { Worker } from 'node:worker_threads';
+import { errorMessage } from '#base/errors.ts';
 import { startWorker } from '#base/worker.ts';
 import { termPattern } from '#common/changes/field-term.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
@@ -75,7 +76,7 @@ function checkedPattern(source: string, flags: string): RegExp {
   try {
     return new RegExp(source, flags);
   } catch (cause) {
-    throw failure('InvalidArgument', cause instanceof Error ? cause.message : String(cause));
+    throw failure('InvalidArgument', errorMessage(cause));
   }
 }
 

@@ -1,5 +1,6 @@
 import { prefixEnd } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
+import { errorMessage } from '#base/errors.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { FaultsView, RaftView } from '#contract/raft/raft.ts';
 import { featuresMessage } from '#messages/features.ts';
@@ -309,11 +310,6 @@ export class Stage {
   }
 }
 
-async function problemOf(work: Promise<unknown>): Promise<string | null> {
-  try {
-    await work;
-    return null;
-  } catch (error) {
-    return error instanceof Error ? error.message : String(error);
-  }
+function problemOf(work: Promise<unknown>): Promise<string | null> {
+  return work.then(() => null, errorMessage);
 }

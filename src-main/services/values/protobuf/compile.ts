@@ -21,6 +21,7 @@ import {
   file_google_protobuf_wrappers,
 } from '@bufbuild/protobuf/wkt';
 import { errorMessage } from '#base/errors.ts';
+import { orElse } from '#base/or-else.ts';
 import { MAX_SCHEMA_BYTES, type SchemaFile } from '#contract/values/decoded.ts';
 import { valuesMessage } from '#messages/values.ts';
 import { failure } from '../../shared/errors.ts';
@@ -97,11 +98,7 @@ function descriptorsOf({ name, content }: SchemaFile): FileDescriptorProto[] {
 }
 
 function descriptorSetOf(content: Uint8Array): FileDescriptorProto[] {
-  try {
-    return fromBinary(FileDescriptorSetSchema, content).file;
-  } catch {
-    return [];
-  }
+  return orElse(() => fromBinary(FileDescriptorSetSchema, content).file, []);
 }
 
 /** Resolves the type of every field, and replaces each file's imports by the files whose types it uses. */

@@ -2,6 +2,7 @@
 
 import { equalBytes } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
+import { orElse } from '#base/or-else.ts';
 import { keyCount } from '#common/changes/run-rules.ts';
 import { sharedPrefix } from '#common/keys/folders.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
@@ -102,9 +103,5 @@ function requireAllKeys(entry: HistoryEntry): void {
 
 /** Returns whether the known keys of an entry are enough to match its lines. */
 function isCoveredBy(entry: HistoryEntry, lines: readonly PipedLine[], rules: LineRules): boolean {
-  try {
-    return chooseKeys(entry, lines, rules).filteredLines === 0;
-  } catch {
-    return false;
-  }
+  return orElse(() => chooseKeys(entry, lines, rules).filteredLines === 0, false);
 }

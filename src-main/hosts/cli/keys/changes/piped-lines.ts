@@ -7,6 +7,7 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
+import { orElse } from '#base/or-else.ts';
 import { formatBytes } from '../escaping.ts';
 
 /** Further spaces after the event belong to the key. */
@@ -56,12 +57,8 @@ export function printedForms(key: Uint8Array): string[] {
 }
 
 function readJson(line: string): ReadLine | null {
-  let parsed: z.infer<typeof JSON_LINE>;
-  try {
-    parsed = JSON_LINE.parse(JSON.parse(line));
-  } catch {
-    return null;
-  }
+  const parsed = orElse(() => JSON_LINE.parse(JSON.parse(line)), null);
+  if (parsed === null) return null;
   const { revision, event, keys, netSince } = parsed;
   const digits = String(revision);
   if (keys.length > 1) return { digits, shown: null };

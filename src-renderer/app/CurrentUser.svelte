@@ -23,11 +23,12 @@ const level = $derived.by(() => {
 </script>
 
 {#if cluster.needsLogin}
-  <button type="button" data-testid="title-login" onclick={() => app.logIn(cluster.id)}>
+  <button class="hstack" type="button" data-testid="title-login" onclick={() => app.logIn(cluster.id)}>
     <Icon name="user" size={14} />{app.i18n.t('login.open')}
   </button>
 {:else if name !== undefined}
   <button
+    class="hstack"
     type="button"
     title={w(`about_${level}`, { name })}
     aria-label={w(`about_${level}`, { name })}
@@ -42,8 +43,6 @@ const level = $derived.by(() => {
 
 <style>
   button {
-    display: flex;
-    align-items: center;
     gap: 5px;
     min-width: 0;
     height: var(--h-control);

@@ -43,7 +43,7 @@ function heal(): void {
 </script>
 
 {#if texts.length > 0}
-  <div class="faults" data-testid="title-faults">
+  <div class="faults hstack flex-none gap-1" data-testid="title-faults">
     <button type="button" class="count" title={texts.join('\n')} onclick={showFaults}>
       {t('faults.active', { n: texts.length })}
     </button>
@@ -57,12 +57,6 @@ function heal(): void {
 {/if}
 
 <style>
-  .faults {
-    display: flex;
-    flex: none;
-    align-items: center;
-    gap: var(--s-1);
-  }
   .count {
     height: var(--h-control-sm);
     padding: 0 var(--s-2);

@@ -11,7 +11,7 @@ let anchor: HTMLButtonElement | undefined = $state();
 let open = $state(false);
 </script>
 
-<span class="switch">
+<span class="switch flex flex-none">
   <Button
     bind:element={anchor}
     size="sm"
@@ -33,10 +33,6 @@ let open = $state(false);
 />
 
 <style>
-  .switch {
-    display: flex;
-    flex: none;
-  }
   /* In a narrow window or next to other indicators, the icon must suffice, or the cluster's status would have no space. */
   @media (max-width: 800px) {
     .words {

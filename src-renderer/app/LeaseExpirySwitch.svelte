@@ -12,6 +12,7 @@ const t = useT();
 </script>
 
 <button
+  class="hstack"
   type="button"
   title={t('leaseExpiry.pausedWhat')}
   data-testid="lease-expiry"
@@ -24,9 +25,7 @@ const t = useT();
 
 <style>
   button {
-    display: flex;
     flex: none;
-    align-items: center;
     gap: 5px;
     height: var(--h-control-sm);
     padding: 0 var(--s-2);

@@ -32,7 +32,7 @@ const text = $derived.by(() => {
 </script>
 
 <Notice tone="warn" testid="outage">
-  <b class="med lead">{statusText(cluster, app.i18n)}</b>
+  <b class="med mr-1">{statusText(cluster, app.i18n)}</b>
   {text}
   {#snippet action()}
     {#if canRetry}
@@ -42,9 +42,3 @@ const text = $derived.by(() => {
     {/if}
   {/snippet}
 </Notice>
-
-<style>
-  .lead {
-    margin-right: var(--s-1);
-  }
-</style>

@@ -91,7 +91,7 @@ function count(section: string): string {
   {/each}
 </ul>
 {#if clusterSections.length > 0}
-  <p class="group wide-only" id="{id}-cluster">{t('nav.clusterGroup')}</p>
+  <p class="group wide-only xs" id="{id}-cluster">{t('nav.clusterGroup')}</p>
   <ul class="views" aria-labelledby="{id}-cluster">
     {#each clusterSections as section (section)}{@render link(section)}{/each}
   </ul>
@@ -104,8 +104,6 @@ function count(section: string): string {
 <style>
   .group {
     padding: var(--s-3) var(--s-2) var(--s-1);
-    font-size: var(--text-xs);
-    line-height: var(--lh-xs);
     color: var(--fg-3);
   }
   @media (min-width: 801px) {

@@ -10,9 +10,9 @@ const { app }: { app: AppState } = $props();
 const t = useT();
 </script>
 
-<div class="sidebar">
+<div class="sidebar flex-column">
   <ClusterList {app} />
-  <nav class="nav" aria-label={t('app.sections')}>
+  <nav class="nav flex-column" aria-label={t('app.sections')}>
     {#snippet temporary()}<ClusterList {app} temporary />{/snippet}
     {#if app.cluster !== null}<SectionNav {app} cluster={app.cluster} {temporary} />{:else}{@render temporary()}{/if}
     <button
@@ -34,17 +34,13 @@ const t = useT();
 <style>
   .sidebar {
     grid-area: sidebar;
-    display: flex;
-    flex-direction: column;
     min-height: 0;
     overflow: hidden auto;
     background: var(--bg-1);
     border-right: 1px solid var(--line-1);
   }
   .nav {
-    display: flex;
     flex: 1 0 auto;
-    flex-direction: column;
     justify-content: flex-end;
     padding: var(--s-1) var(--s-2) var(--s-2);
   }

@@ -51,7 +51,7 @@ $effect(() => {
 </script>
 
 <header class="title">
-  <div class="left">
+  <div class="left flex min-w-0 items-center">
   <div class="brand" aria-hidden="true">
     <svg width="20" height="20" viewBox="0 0 20 20" fill="none" stroke="currentColor" stroke-width="1.5">
       <path d="M10 5.500 5 14.200M10 5.500l5 8.700M6.200 15h7.600" />
@@ -93,18 +93,18 @@ $effect(() => {
   {/if}
   {#if cluster !== null}<ClusterBadges {cluster} />{/if}
   </div>
-  <button type="button" class="jump" data-testid="open-palette" onclick={onjump}>
+  <button type="button" class="jump hstack" data-testid="open-palette" onclick={onjump}>
     <Icon name="search" size={14} />
     <span class="words ell">{t('app.jump')}</span>
-    <kbd class="kbd">{app.shortcuts.display('mod+k')}</kbd>
+    <kbd class="kbd ml-auto">{app.shortcuts.display('mod+k')}</kbd>
   </button>
-  <div class="end">
+  <div class="end hstack">
   {#if app.hidesValues}<HiddenValuesSwitch />{/if}
   {#if cluster !== null}
     {#if !isStale && cluster.isLeaseExpiryPaused}<LeaseExpirySwitch {app} {cluster} />{/if}
     <CurrentUser {app} {cluster} />
     <div
-      class={['right', tone]}
+      class={['right hstack', tone]}
       role="status"
       aria-label={t('app.status')}
       data-testid="cluster-health"
@@ -138,11 +138,6 @@ $effect(() => {
     padding-right: var(--s-3);
     background: var(--bg-1);
     border-bottom: 1px solid var(--line-1);
-  }
-  .left {
-    display: flex;
-    align-items: center;
-    min-width: 0;
   }
   .left > :global(.badge) {
     flex: none;
@@ -193,9 +188,6 @@ $effect(() => {
     color: var(--fg-2);
   }
   .jump {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     width: min(380px, 28vw);
     height: 26px;
     padding: 0 var(--s-2);
@@ -209,9 +201,6 @@ $effect(() => {
   .jump:hover {
     border-color: var(--line-3);
   }
-  .jump .kbd {
-    margin-left: auto;
-  }
   /* At 200% zoom the shortcut replaces the label. */
   @media (max-width: 800px) {
     .jump {
@@ -224,15 +213,10 @@ $effect(() => {
     }
   }
   .end {
-    display: flex;
-    align-items: center;
     justify-content: flex-end;
-    gap: var(--s-2);
     min-width: 0;
   }
   .right {
-    display: flex;
-    align-items: center;
     justify-content: flex-end;
     gap: 6px;
     min-width: 0;

@@ -14,9 +14,9 @@ const { title, text, testid, children }: Props = $props();
 </script>
 
 <div class="empty" data-testid={testid}>
-  <h2>{title}</h2>
+  <h2 class="strong text-break">{title}</h2>
   {#if text}<p>{text}</p>{/if}
-  {#if children}<div class="next hstack">{@render children()}</div>{/if}
+  {#if children}<div class="next hstack flex-wrap mt-3">{@render children()}</div>{/if}
 </div>
 
 <style>
@@ -24,19 +24,11 @@ const { title, text, testid, children }: Props = $props();
     max-width: 560px;
     padding: var(--s-6) var(--gutter);
   }
-  h2 {
-    font-weight: var(--weight-strong);
-    overflow-wrap: anywhere;
-  }
   p {
     margin-top: 2px;
     font-size: var(--text-sm);
     line-height: 18px;
     color: var(--fg-2);
-  }
-  .next {
-    flex-wrap: wrap;
-    margin-top: var(--s-3);
   }
   .next > :global(*) {
     max-width: 100%;

@@ -9,7 +9,7 @@ const { facts }: Props = $props();
 
 <dl>
   {#each facts as { label, text, hint, isCode }}
-    {#if text}<div title={hint}><dt>{label}</dt><dd class:mono={isCode}>{text}</dd></div>{/if}
+    {#if text}<div title={hint}><dt class="faint xs">{label}</dt><dd class:mono={isCode}>{text}</dd></div>{/if}
   {/each}
 </dl>
 
@@ -21,10 +21,5 @@ const { facts }: Props = $props();
     padding: 0 var(--gutter) var(--s-2);
     font-size: var(--text-sm);
     overflow-wrap: anywhere;
-  }
-  dt {
-    font-size: var(--text-xs);
-    line-height: var(--lh-xs);
-    color: var(--fg-3);
   }
 </style>

@@ -58,10 +58,10 @@ const w = useMessages(plotMessages);
       <div class="figure" data-testid={figure.testid} data-tone={tone}>
         <dt class="sm faint">
           <span title={figure.title}>{figure.label}</span>
-          {#if figure.aside}<span class="aside">{figure.aside}</span>{/if}
+          {#if figure.aside}<span class="tabular">{figure.aside}</span>{/if}
         </dt>
         <dd>
-          <p class="value" title={figure.title}>
+          <p class="value faint" title={figure.title}>
             {#if value === null}
               <b class="faint" aria-hidden="true">–</b><span class="sr-only">{w('unknown')}</span>
             {:else}
@@ -111,18 +111,12 @@ const w = useMessages(plotMessages);
     justify-content: space-between;
     column-gap: var(--s-2);
   }
-  .aside {
-    font-variant-numeric: tabular-nums;
-  }
   dd {
     display: grid;
     align-content: start;
     grid-template-columns: minmax(0, 1fr);
     gap: 2px;
     margin-top: 2px;
-  }
-  .value {
-    color: var(--fg-3);
   }
   /* A long unit moves to the next line in one piece. */
   .unit {

@@ -37,43 +37,24 @@ function toggle(): void {
 }
 </script>
 
-<section aria-labelledby={id} data-testid={testid}>
-  <div class="head">
+<section class="flex-none min-w-0 border-bottom" aria-labelledby={id} data-testid={testid}>
+  <div class="hstack flex-wrap">
     <h2>
-      <button type="button" aria-expanded={isOpen === true} data-testid={testid && `${testid}-toggle`} onclick={toggle}>
+      <button class="hstack" type="button" aria-expanded={isOpen === true} data-testid={testid && `${testid}-toggle`} onclick={toggle}>
         <Icon name={isOpen ? 'down' : 'right'} size={14} />
         <span class="title strong nowrap" {id}>{title}</span>
-        {#if note}<span class="note sm faint">{note}</span>{/if}
+        {#if note}<span class="note sm faint text-break">{note}</span>{/if}
       </button>
     </h2>
-    {#if isOpen && actions}<div class="acts">{@render actions()}</div>{/if}
+    {#if isOpen && actions}<div class="hstack flex-wrap inset-1">{@render actions()}</div>{/if}
   </div>
   {#if isOpen}{@render children()}{/if}
 </section>
 
 <style>
-  section {
-    flex: none;
-    min-width: 0;
-    border-bottom: 1px solid var(--line-1);
-  }
-  .head,
-  .acts,
-  button {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-  }
-  .head,
-  .acts {
-    flex-wrap: wrap;
-  }
   h2 {
     flex: 1 1 auto;
     min-width: 0;
-  }
-  .note {
-    overflow-wrap: anywhere;
   }
   button {
     width: 100%;
@@ -87,8 +68,5 @@ function toggle(): void {
   button:hover,
   button[aria-expanded='true'] {
     color: var(--fg-1);
-  }
-  .acts {
-    padding: var(--s-1) var(--gutter);
   }
 </style>

@@ -12,16 +12,10 @@ const t = useT();
 
 {#if cluster.needsLogin}
   <Notice tone="warn" testid="login-required">
-    <b class="med lead">{t('login.required')}</b>
+    <b class="med mr-1">{t('login.required')}</b>
     {text}
     {#snippet action()}
       <Button size="sm" testid="login-open" onclick={() => app.logIn(cluster.id)}>{t('login.open')}</Button>
     {/snippet}
   </Notice>
 {/if}
-
-<style>
-  .lead {
-    margin-right: var(--s-1);
-  }
-</style>

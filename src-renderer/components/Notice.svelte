@@ -23,17 +23,14 @@ function revealError(notice: HTMLElement): void {
 }
 </script>
 
-<div class={['notice', tone]} {role} data-testid={testid} {@attach revealError}>
+<div class={['notice hstack', tone]} {role} data-testid={testid} {@attach revealError}>
   {#if tone !== 'plain'}<Icon name="alert" size={14} />{/if}
-  <div class="text">{@render children()}</div>
-  {#if action}<div class="action">{@render action()}</div>{/if}
+  <div class="text grow text-break">{@render children()}</div>
+  {#if action}<div class="flex-row flex-none">{@render action()}</div>{/if}
 </div>
 
 <style>
   .notice {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     flex: none;
     min-height: 36px;
     padding: var(--s-1) var(--gutter);
@@ -56,15 +53,5 @@ function revealError(notice: HTMLElement): void {
   }
   .danger > :global(svg) {
     color: var(--danger);
-  }
-  .text {
-    flex: 1;
-    min-width: 0;
-    overflow-wrap: anywhere;
-  }
-  .action {
-    display: flex;
-    gap: var(--s-2);
-    flex: none;
   }
 </style>

@@ -32,7 +32,7 @@ function choose({ key, isPrefix, rangeEnd }: ReadableRange): void {
 </script>
 
 {#if ranges.length > 0}
-  <div>
+  <div class="w-full">
     <p class="sm faint">{t('common.readable')}</p>
     <ul data-testid="keys-readable">
       {#each ranges as range}
@@ -43,9 +43,6 @@ function choose({ key, isPrefix, rangeEnd }: ReadableRange): void {
 {/if}
 
 <style>
-  div {
-    width: 100%;
-  }
   ul {
     display: flex;
     flex-wrap: wrap;

@@ -61,11 +61,11 @@ function connect(event: SubmitEvent): void {
 
   <section aria-labelledby="add-local">
     <div>
-      <h2 id="add-local">{t('add.local')}</h2>
-      <p class="about">{t('add.localText')}</p>
+      <h2 class="strong" id="add-local">{t('add.local')}</h2>
+      <p class="about sm dim">{t('add.localText')}</p>
     </div>
     <form onsubmit={submitLocal} oninput={() => local.call.isRunning || local.call.reset()}>
-      <div class="fields">
+      <div class="flex-row flex-wrap items-start">
         <TextField
           bind:value={local.name}
           label={t('add.name')}
@@ -106,7 +106,7 @@ function connect(event: SubmitEvent): void {
           <CommandButton {command} />
         </div>
       </div>
-      <p class="note">
+      <p class="note sm faint mt-2">
         {#if local.options.engine === 'database'}
           {wl('databaseNodes', { n: count, spare: count - 1 })}
         {:else}
@@ -115,15 +115,15 @@ function connect(event: SubmitEvent): void {
       </p>
       <LocalOptionFields options={local.options} />
       {#if local.call.error !== null}
-        <p class="note t-danger" role="alert" {@attach local.call.shown}>{local.call.errorText}</p>
+        <p class="note sm t-danger mt-2" role="alert" {@attach local.call.shown}>{local.call.errorText}</p>
       {/if}
     </form>
   </section>
 
   <section aria-labelledby="add-remote">
     <div>
-      <h2 id="add-remote">{t('add.remote')}</h2>
-      <p class="about">{t('add.remoteText')}</p>
+      <h2 class="strong" id="add-remote">{t('add.remote')}</h2>
+      <p class="about sm dim">{t('add.remoteText')}</p>
     </div>
     <form onsubmit={connect}>
       <div class="line">
@@ -145,8 +145,8 @@ function connect(event: SubmitEvent): void {
 
   <section aria-labelledby="add-snapshot">
     <div>
-      <h2 id="add-snapshot">{ws('title')}</h2>
-      <p class="about">{ws('about')}</p>
+      <h2 class="strong" id="add-snapshot">{ws('title')}</h2>
+      <p class="about sm dim">{ws('about')}</p>
     </div>
     <div class="snapshot hstack">
       <Button icon="file" haspopup="dialog" testid="add-snapshot" onclick={() => app.openSnapshot()}>
@@ -185,27 +185,9 @@ function connect(event: SubmitEvent): void {
     padding: var(--s-5) 0;
     border-top: 1px solid var(--line-1);
   }
-  h2 {
-    font-weight: var(--weight-strong);
-  }
   .about,
   .note {
-    font-size: var(--text-sm);
     line-height: 18px;
-    color: var(--fg-2);
-  }
-  .note {
-    margin-top: var(--s-2);
-    color: var(--fg-3);
-  }
-  .note.t-danger {
-    color: var(--danger);
-  }
-  .fields {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: flex-start;
-    gap: var(--s-2);
   }
   .go {
     display: flex;

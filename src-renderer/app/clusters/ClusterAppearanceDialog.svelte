@@ -81,7 +81,7 @@ async function submit(): Promise<void> {
     error={problem === null ? null : t(`add.${problem}`)}
     testid="look-name"
   />
-  <fieldset>
+  <fieldset class="flex-row flex-wrap gap-1">
     <legend>{w('color')}</legend>
     {#each COLORS as one (one)}
       <label class:on={color === one}>
@@ -99,7 +99,7 @@ async function submit(): Promise<void> {
     testid="look-group"
   />
   {#if groups.length > 0}
-    <p class="groups hstack">
+    <p class="hstack flex-wrap gap-1">
       <span class="xs faint">{w('groupPick')}</span>
       {#each groups as one}
         <Button
@@ -111,7 +111,7 @@ async function submit(): Promise<void> {
     </p>
   {/if}
   {#if moves.some(({ order }) => order !== null)}
-    <p class="groups hstack">
+    <p class="hstack flex-wrap gap-1">
       <span class="xs faint">{w('place')}</span>
       {#each moves as { by, order } (by)}
         <Button
@@ -126,11 +126,6 @@ async function submit(): Promise<void> {
 </FormDialog>
 
 <style>
-  fieldset {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--s-1);
-  }
   legend {
     padding: 0 0 2px;
     font-size: var(--text-xs);
@@ -185,9 +180,5 @@ async function submit(): Promise<void> {
   }
   .dot.grey {
     --mark: var(--mark-grey);
-  }
-  .groups {
-    flex-wrap: wrap;
-    gap: var(--s-1);
   }
 </style>

@@ -22,7 +22,7 @@ const source = $derived(protectionSource(cluster));
 </script>
 
 {#if cluster.skipsTlsVerification}
-  <span class="unverified"><UnverifiedTls /></span>
+  <span class="unverified flex mr-1"><UnverifiedTls /></span>
 {/if}
 {#if cluster.clientHost !== undefined}
   {@const isSecure = cluster.certificates !== undefined}
@@ -60,10 +60,6 @@ const source = $derived(protectionSource(cluster));
     color: var(--warn);
     font-size: var(--text-sm);
     white-space: nowrap;
-  }
-  .unverified {
-    display: flex;
-    margin-right: var(--s-1);
   }
   .unverified > :global(.badge) {
     height: 22px;

@@ -57,7 +57,7 @@ function onkeydown(event: KeyboardEvent): void {
   <span class="name ell">{displayText(name)}</span>
   {#if hasUnsaved}<UnsavedDot testid="cluster-group-unsaved" />{/if}
   {#if problems > 0}
-    <span class={['problems', tones.includes('danger') ? 't-danger' : 't-warn']}>
+    <span class={['flex', tones.includes('danger') ? 't-danger' : 't-warn']}>
       <Icon name="alert" size={14} />
     </span>
   {/if}
@@ -79,8 +79,5 @@ function onkeydown(event: KeyboardEvent): void {
   }
   .name {
     flex: 1;
-  }
-  .problems {
-    display: flex;
   }
 </style>

@@ -100,7 +100,7 @@ function reveal(entry: HTMLElement): void {
         {:else if can(cluster, 'snapshot')}<Icon name="file" size={14} />
         {:else}<span class="dot"></span>{/if}
       </span>
-      <span class="name"><span class="ell"><ExactText shown={displayText(start)} /></span><span class="end ell">{end}</span></span>
+      <span class="name grow nowrap flex"><span class="ell"><ExactText shown={displayText(start)} /></span><span class="end ell">{end}</span></span>
       {#if app.unsaved.has(cluster)}<UnsavedDot testid="sidebar-unsaved" />{/if}
       <span class="protections">
         {#if cluster.skipsTlsVerification}<Icon name="shieldOff" size={13} />{/if}
@@ -128,7 +128,7 @@ function reveal(entry: HTMLElement): void {
 {/snippet}
 
 {#if temporary}
-  <div class="temporary">
+  <div class="temporary flex-column">
     {#if count > 0}
       <p class="head ell wide-only">{t('app.temporaryClusters')}</p>
       {@render list()}
@@ -162,9 +162,7 @@ function reveal(entry: HTMLElement): void {
   }
   /* Its size never depends on its entries. It keeps space for the heading and one cluster, and takes what is left. */
   .temporary {
-    display: flex;
     flex: 1 0 68px;
-    flex-direction: column;
     margin-inline: calc(-1 * var(--s-2));
     contain: size;
   }
@@ -229,12 +227,6 @@ function reveal(entry: HTMLElement): void {
   }
   .danger {
     color: var(--danger);
-  }
-  .name {
-    display: flex;
-    flex: 1;
-    min-width: 0;
-    white-space: nowrap;
   }
   .end {
     flex: none;

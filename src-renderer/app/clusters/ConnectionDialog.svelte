@@ -134,8 +134,8 @@ async function certify(isWanted: boolean): Promise<void> {
     {:else}
       <CommandLine command={copied.text} label={w('copySettings')} testid="connection-code" />
     {/if}
-    {#if clientSettings.via !== undefined}<p class="xs faint">{t(`common.via_${clientSettings.via}`)}</p>{/if}
-    {#each copied?.notes ?? [] as note}<p class="xs faint">{w(`note_${note}`)}</p>{/each}
+    {#if clientSettings.via !== undefined}<p class="xs faint mt-2">{t(`common.via_${clientSettings.via}`)}</p>{/if}
+    {#each copied?.notes ?? [] as note}<p class="xs faint mt-2">{w(`note_${note}`)}</p>{/each}
   </div>
   {#snippet footer()}
     <Button
@@ -162,8 +162,5 @@ async function certify(isWanted: boolean): Promise<void> {
     justify-items: start;
     gap: var(--s-2);
     margin-bottom: var(--s-3);
-  }
-  .text p {
-    margin-top: var(--s-2);
   }
 </style>

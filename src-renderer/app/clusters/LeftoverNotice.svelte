@@ -23,18 +23,9 @@ const text = $derived.by(() => {
   <Notice testid="leftovers">
     {joinSentences(text, w('leftWhy'))}
     {#snippet action()}
-      <span class="buttons">
-        <Button size="sm" variant="danger" testid="leftovers-delete" onclick={() => void leftovers.deleteUncertain()}
-          >{w('leftDelete')}</Button>
-        <Button size="sm" onclick={() => (isDismissed = true)}>{w('leftKeep')}</Button>
-      </span>
+      <Button size="sm" variant="danger" testid="leftovers-delete" onclick={() => void leftovers.deleteUncertain()}
+        >{w('leftDelete')}</Button>
+      <Button size="sm" onclick={() => (isDismissed = true)}>{w('leftKeep')}</Button>
     {/snippet}
   </Notice>
 {/if}
-
-<style>
-  .buttons {
-    display: flex;
-    gap: var(--s-2);
-  }
-</style>

@@ -50,7 +50,7 @@ const isOnDatabase = $derived(options.engine === 'database');
         options={engines}
       />
       {#if options.engine === 'path'}
-        <div class="pair">
+        <div class="pair flex-row items-start">
           <TextField
             bind:value={options.path}
             label={w('enginePath')}
@@ -81,7 +81,7 @@ const isOnDatabase = $derived(options.engine === 'database');
         {/if}
       {/if}
       {#if isOnDatabase}
-        <div class="pair">
+        <div class="pair flex-row items-start">
           <TextField
             bind:value={options.databaseUrl}
             label={w('databaseUrl')}
@@ -146,7 +146,7 @@ const isOnDatabase = $derived(options.engine === 'database');
     {/if}
 
     <FormRow label={w('compaction')}>
-      <div class="pair">
+      <div class="pair flex-row items-start">
         <Segments
           bind:value={options.compaction}
           label={w('compaction')}
@@ -236,11 +236,6 @@ const isOnDatabase = $derived(options.engine === 'database');
     gap: var(--s-3);
     max-width: 640px;
     margin-top: var(--s-2);
-  }
-  .pair {
-    display: flex;
-    align-items: flex-start;
-    gap: var(--s-2);
   }
   .options p {
     margin-top: 2px;

@@ -103,7 +103,7 @@ function notesOn({ encoding, example, omitted, warnings, leased }: ImportedFile)
     />
   </div>
   {#if source === 'seed'}
-    <p class="sm mono path">{seed?.path}</p>
+    <p class="sm mono text-break">{seed?.path}</p>
   {:else if source === 'file'}
     <TextField bind:value={path} label={w('path')} hint={w('pathHint')} mono testid="reset-path" />
   {/if}
@@ -113,7 +113,7 @@ function notesOn({ encoding, example, omitted, warnings, leased }: ImportedFile)
       <Select bind:value={encoding} label={transfer('encoding')} options={[{ value: '', label: w('defaultEncoding') }, ...ENCODINGS]} width="100%" />
     </div>
   {/if}
-  <div class="raise">
+  <div class="vstack gap-1">
     <Checkbox bind:checked={raiseRevision} testid="reset-raise">{w('raise')}</Checkbox>
     <p class="sm dim">{w(raiseRevision ? 'raised' : 'watchers')}</p>
   </div>
@@ -124,12 +124,5 @@ function notesOn({ encoding, example, omitted, warnings, leased }: ImportedFile)
     display: grid;
     grid-template-columns: minmax(0, 3fr) minmax(0, 2fr);
     gap: var(--s-3);
-  }
-  .raise {
-    display: grid;
-    gap: var(--s-1);
-  }
-  .path {
-    overflow-wrap: anywhere;
   }
 </style>

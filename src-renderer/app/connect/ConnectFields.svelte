@@ -161,7 +161,7 @@ $effect.pre(() => {
 </div>
 <details bind:open={isMoreOpen}>
   <summary>{w('more')}</summary>
-  <div class="two">
+  <div class="two mt-2">
     <TextField
       bind:value={fields.timeout}
       label={w('timeout')}
@@ -196,8 +196,5 @@ $effect.pre(() => {
     width: fit-content;
     font-size: var(--text-sm);
     color: var(--fg-2);
-  }
-  details .two {
-    margin-top: var(--s-2);
   }
 </style>

@@ -193,9 +193,9 @@ async function save(force = false): Promise<void> {
     <div class="result" bind:this={result}>
       <TryResult {form} />
       {#if form.isKubernetesStore}
-        <p class="store sm" data-testid="connect-kubernetes-store"><b class="med">{offer('store')}</b> {offer('preselected')}</p>
+        <p class="sm mt-3" data-testid="connect-kubernetes-store"><b class="med">{offer('store')}</b> {offer('preselected')}</p>
       {:else if form.isKine}
-        <p class="store sm" data-testid="connect-kine">{w('kine')}</p>
+        <p class="sm mt-3" data-testid="connect-kine">{w('kine')}</p>
       {/if}
     </div>
   </div>
@@ -249,9 +249,6 @@ async function save(force = false): Promise<void> {
     padding: var(--s-2) var(--s-3);
     border-bottom: 0;
     border-radius: var(--r-1);
-  }
-  .store {
-    margin-top: var(--s-3);
   }
   .fields p + p {
     margin-top: var(--s-2);

@@ -91,7 +91,7 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
         checked={kube.isChosen(etcd)}
         onchange={() => form.fields.selectEtcd(etcd)}
       />
-      <span class="kind">{w(`kind_${etcd.kind}`)}</span>
+      <span class="kind med">{w(`kind_${etcd.kind}`)}</span>
       <span class="faint ell" title={etcd.labels}>{describe(etcd)}</span>
     </label>
   {:else}
@@ -111,12 +111,12 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
     {#if searched === '' && kube.namespace.trim() === ''}<p class="sm">{w('elsewhere')}</p>{/if}
     <p class="sm">{w('allow')}</p>
     <CodeLine code={refusal.manifest} testid="connect-roles" />
-    <div class="again">
+    <div class="mt-1">
       <Button onclick={searchAgain} busy={kube.call.isRunning} testid="connect-look-again">{w('again')}</Button>
     </div>
   {/if}
   {#if onNode !== null && isMissing}
-    <div class="node">
+    <div class="vstack mt-2">
       <p class="sm">{w('onNode', onNode)}</p>
       <CommandLine command={inShell({ words: onNode.command })} testid="connect-on-node" />
       <TextArea
@@ -153,16 +153,5 @@ function describe({ namespace, pods, endpoints, isSecure }: KubeEtcd): string {
     gap: var(--s-2);
     min-height: 28px;
     font-size: var(--text-sm);
-  }
-  .node {
-    display: grid;
-    gap: var(--s-2);
-    margin-top: var(--s-2);
-  }
-  .again {
-    margin-top: var(--s-1);
-  }
-  .kind {
-    font-weight: var(--weight-medium);
   }
 </style>

@@ -32,7 +32,7 @@ function acceptSuggestion(): void {
 }
 </script>
 
-<div class="metrics" bind:this={root}>
+<div class="mt-3" bind:this={root}>
   <TextField
     bind:value={fields.metrics}
     bind:element={input}
@@ -53,9 +53,6 @@ function acceptSuggestion(): void {
 </div>
 
 <style>
-  .metrics {
-    margin-top: var(--s-3);
-  }
   .suggestion {
     display: grid;
     grid-template-columns: auto minmax(0, 1fr);

@@ -40,17 +40,8 @@ function accept(): void {
     <b class="med">{w('store')}</b>
     {w('offer')}
     {#snippet action()}
-      <span class="buttons">
-        <Button size="sm" variant="primary" testid="read-only-accept" onclick={accept}>{w('accept')}</Button>
-        <Button size="sm" testid="read-only-decline" onclick={() => markOffered(app, cluster)}>{w('decline')}</Button>
-      </span>
+      <Button size="sm" variant="primary" testid="read-only-accept" onclick={accept}>{w('accept')}</Button>
+      <Button size="sm" testid="read-only-decline" onclick={() => markOffered(app, cluster)}>{w('decline')}</Button>
     {/snippet}
   </Notice>
 {/if}
-
-<style>
-  .buttons {
-    display: flex;
-    gap: var(--s-2);
-  }
-</style>

@@ -91,7 +91,7 @@ function headline({ ok, problem }: EndpointTest): string {
           {@const icon = ICONS[state]}
           <li class={state}>
             <span class="mark">{#if icon !== null}<Icon name={icon} size={14} />{/if}</span>
-            <span class="what">{stepText(step, test)}</span>
+            <span class="text-break">{stepText(step, test)}</span>
             <span class="faint">
               {#if state === 'untried'}{w('notTried')}
               {:else if state === 'waiting'}{w('needsPassword')}
@@ -108,7 +108,7 @@ function headline({ ok, problem }: EndpointTest): string {
         {#each others as other}
           <li class="failed" data-problem={other.problem}>
             <span class="mark"><Icon name="close" size={14} /></span>
-            <span class="what">{other.endpoint}: {w(`problem_${other.problem ?? 'other'}`)}</span>
+            <span class="med text-break">{other.endpoint}: {w(`problem_${other.problem ?? 'other'}`)}</span>
             <span></span>
           </li>
         {/each}
@@ -116,7 +116,7 @@ function headline({ ok, problem }: EndpointTest): string {
       {#if askedUser !== null}
         {#if form.fields.transport === 'tls' && form.fields.tls.cert.isGiven}<p>{w('orCertificate')}</p>{/if}
       {:else if test.problem !== null}
-        {#if test.error !== null}<p class="said">{asSentence(test.error)}</p>{/if}
+        {#if test.error !== null}<p class="text-break">{asSentence(test.error)}</p>{/if}
         <p><b>{w('whatToDo')}</b> {test.hint === null ? w(`todo_${test.problem}`) : localize(test.hint)}</p>
         {#if test.problem === 'untrusted' && KUBEADM_ISSUER.test(test.error ?? '')}
           <p>{w('kubeadm')}</p>
@@ -155,15 +155,8 @@ function headline({ ok, problem }: EndpointTest): string {
   .waiting .mark {
     color: var(--accent);
   }
-  .failed .what {
-    font-weight: var(--weight-medium);
-  }
   .untried {
     color: var(--fg-3);
-  }
-  .what,
-  .said {
-    overflow-wrap: anywhere;
   }
   p {
     max-width: 64ch;

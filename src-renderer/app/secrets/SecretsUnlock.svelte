@@ -37,7 +37,7 @@ async function forget(): Promise<void> {
 }
 </script>
 
-<form onsubmit={unlock} {@attach call.shown}>
+<form class="vstack gap-3" onsubmit={unlock} {@attach call.shown}>
   <div data-autofocus>
     <TextField
       bind:value={passphrase}
@@ -49,19 +49,8 @@ async function forget(): Promise<void> {
     />
   </div>
   <p class="xs faint">{w('forgetText')}</p>
-  <div class="acts">
+  <div class="flex-row">
     <Button type="submit" variant="primary" busy={app.isUnlocking} busyLabel={w('unlocking')}>{w('unlock')}</Button>
     <Button variant="quiet" testid="secrets-forget" onclick={() => void forget()}>{w(isSure ? 'forgetSure' : 'forget')}</Button>
   </div>
 </form>
-
-<style>
-  form {
-    display: grid;
-    gap: var(--s-3);
-  }
-  .acts {
-    display: flex;
-    gap: var(--s-2);
-  }
-</style>

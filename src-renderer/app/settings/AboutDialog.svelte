@@ -70,11 +70,11 @@ function close(): void {
   <CallError {call} />
   <dl>
     {#each rows as [label, value]}
-      <dt>{label}</dt>
-      <dd>{value}</dd>
+      <dt class="faint">{label}</dt>
+      <dd class="text-break min-w-0">{value}</dd>
     {/each}
-    <dt>{w('links')}</dt>
-    <dd class="links">
+    <dt class="faint">{w('links')}</dt>
+    <dd class="text-break min-w-0 flex-column items-start">
       <a href={MANUAL_PATH} target="_blank" rel="noreferrer" data-testid="about-manual">{t('common.manual')}</a>
       <a href="https://etcd.io/docs/" target="_blank" rel="noreferrer">{w('etcdDocs')}</a>
       <a href="https://raft.github.io/" target="_blank" rel="noreferrer">{w('raftSite')}</a>
@@ -110,13 +110,6 @@ function close(): void {
     gap: var(--s-1) var(--s-4);
     font-size: var(--text-sm);
   }
-  dt {
-    color: var(--fg-3);
-  }
-  dd {
-    min-width: 0;
-    overflow-wrap: anywhere;
-  }
   summary {
     padding-block: var(--s-1);
     font-size: var(--text-sm);
@@ -130,10 +123,5 @@ function close(): void {
     background: none;
     font-size: var(--text-xs);
     resize: none;
-  }
-  .links {
-    display: flex;
-    flex-direction: column;
-    align-items: flex-start;
   }
 </style>

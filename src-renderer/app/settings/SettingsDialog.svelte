@@ -191,7 +191,7 @@ function close(): void {
   {#if info !== null}
     <section aria-label={w('data')}>
       <h3>{w('data')}</h3>
-      <div class="folder">
+      <div class="folder hstack w-full">
         <span>{w('folder')}</span>
         <code class="mono" data-testid="settings-folder">{info.dataDir}</code>
         <CopyButton text={info.dataDir} label={w('copyFolder')} />
@@ -255,12 +255,6 @@ function close(): void {
   }
   .under {
     margin: -4px 0 0 22px;
-  }
-  .folder {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-    width: 100%;
   }
   .folder span {
     width: 168px;

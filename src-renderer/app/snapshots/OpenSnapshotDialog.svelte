@@ -59,7 +59,7 @@ function close(): void {
   />
   <div class="place vstack">
     {#if opening === null}
-      <div class="choose">
+      <div class="hstack gap-3">
         <span data-autofocus>
           <Button icon="file" onclick={() => input?.click()}>{w('choose')}</Button>
         </span>
@@ -104,10 +104,5 @@ function close(): void {
     padding: var(--s-4);
     border: 1px dashed var(--line-3);
     border-radius: var(--r-2);
-  }
-  .choose {
-    display: flex;
-    align-items: center;
-    gap: var(--s-3);
   }
 </style>

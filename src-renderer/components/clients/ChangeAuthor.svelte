@@ -43,7 +43,7 @@ function labelOf({ method, client: by }: Author): string {
 
 {#if author.value !== null && labelOf(author.value) !== ''}
   {@const { client: by, atMs, revision, isResponseLost } = author.value}
-  <p class="author sm dim" data-testid="change-author">
+  <p class="sm dim text-break w-full" data-testid="change-author">
     {labelOf(author.value)}
     {#if by}
       <button type="button" class="link" onclick={() => app.navigate('clients', { client: by.id })}>{clientText(by)}</button>
@@ -54,10 +54,6 @@ function labelOf({ method, client: by }: Author): string {
 {/if}
 
 <style>
-  .author {
-    width: 100%;
-    overflow-wrap: anywhere;
-  }
   .link {
     text-decoration: underline;
   }

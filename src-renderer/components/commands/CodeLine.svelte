@@ -24,7 +24,7 @@ const parts = $derived(codeParts(code));
     >{#each parts as part, index (index)}{#if part.isWord}<span>{part.text}</span
         >{:else}{part.text}{/if}{/each}</code
   >
-  <div class="acts">
+  <div class="flex ml-auto">
     {@render children?.()}
     <CopyButton text={code} label={label ?? t('common.copyCommand')} />
   </div>
@@ -41,10 +41,6 @@ const parts = $derived(codeParts(code));
     border-radius: var(--r-1);
     background: var(--bg-2);
     min-width: 0;
-  }
-  .acts {
-    display: flex;
-    margin-left: auto;
   }
   code {
     flex: 1 1 200px;

@@ -37,7 +37,7 @@ const hasCommand = $derived(SHELLS.some((shell) => command?.(shell) != null));
 </script>
 
 <div class="panel vstack">
-  <div class="head hstack">
+  <div class="head hstack flex-wrap">
     <span class="sm dim grow">{title}</span>
     {#if choices.length > 1}
       <Segments
@@ -72,9 +72,6 @@ const hasCommand = $derived(SHELLS.some((shell) => command?.(shell) != null));
     padding: var(--s-1);
     text-align: left;
     white-space: normal;
-  }
-  .head {
-    flex-wrap: wrap;
   }
   .head span {
     min-width: fit-content;

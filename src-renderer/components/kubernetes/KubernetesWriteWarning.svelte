@@ -29,7 +29,7 @@ const text = $derived.by((): string | null => {
 </script>
 
 {#if text !== null}
-  <div class="kubernetes-warning">
+  <div class="kubernetes-warning flex-none">
     <Notice tone="warn" testid="kubernetes-write-warning">
       <b class="med">{text}</b>
       {w('bypassText')}
@@ -38,9 +38,6 @@ const text = $derived.by((): string | null => {
 {/if}
 
 <style>
-  .kubernetes-warning {
-    flex: none;
-  }
   :global(dialog) .kubernetes-warning > :global(.notice) {
     padding: var(--s-2) var(--s-3);
     border-bottom: 0;

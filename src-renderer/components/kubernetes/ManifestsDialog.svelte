@@ -178,7 +178,7 @@ function save(): void {
     {#if canSave && savedName === ''}
       <ValueGate>
         <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-        <pre class="mono" role="region" tabindex="0" aria-label={w('preview')} data-testid="manifests-preview"><ExactText
+        <pre class="mono framed" role="region" tabindex="0" aria-label={w('preview')} data-testid="manifests-preview"><ExactText
             lines={run.preview(w('previewSecret')) + (run.isCut ? `\n${w('previewCut')}` : '')}
           /></pre>
       </ValueGate>
@@ -215,8 +215,6 @@ function save(): void {
     max-height: min(240px, 28vh);
     padding: var(--s-2) var(--s-3);
     overflow: auto;
-    border: 1px solid var(--line-1);
-    border-radius: var(--r-1);
     background: var(--bg-1);
   }
 </style>

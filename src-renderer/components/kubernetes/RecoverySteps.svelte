@@ -17,10 +17,10 @@ const steps = $derived(listSteps(report, file));
 const olderContent = kubernetesMessage('olderContent');
 </script>
 
-<ol aria-label={w('steps')} data-testid="manifests-steps" {@attach (list) => void list.scrollIntoView({ block: 'nearest' })}>
+<ol class="vstack gap-3" aria-label={w('steps')} data-testid="manifests-steps" {@attach (list) => void list.scrollIntoView({ block: 'nearest' })}>
   {#each steps as { id, pipelines }, index (id)}
     {@const { text, ref } = kubernetesMessage(id)}
-    <li>
+    <li class="vstack gap-1">
       <p class="med">{w(pipelines.length > 0 ? 'step' : 'lastStep', { n: index + 1, text: localize(text, ref) })}</p>
       {#if pipelines.length > 0}
         <CommandLine
@@ -35,14 +35,7 @@ const olderContent = kubernetesMessage('olderContent');
 </ol>
 
 <style>
-  ol,
-  li {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s-1);
-  }
   ol {
-    gap: var(--s-3);
     padding-block: var(--s-1) var(--s-2);
   }
 </style>

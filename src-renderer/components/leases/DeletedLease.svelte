@@ -56,7 +56,7 @@ function showLease(id: string): void {
   {@const { id } = lease}
   {@const text = describeDeletedLease(lease, w, app.nowMs)}
   {#if !isShort}
-    <p class="sm dim" data-testid="deleted-lease">
+    <p class="sm dim text-break w-full" data-testid="deleted-lease">
       {text}
       {#if id !== null}
         <button type="button" class="link" data-testid="deleted-lease-show" onclick={() => showLease(id)}>{w('show')}</button>
@@ -64,7 +64,7 @@ function showLease(id: string): void {
     </p>
   {:else if id !== null}
     {@const shownId = formatLeaseId(id)}
-    <span class="short faint" title={n === 1 ? text : w('shared', { n })} data-testid="row-lease">
+    <span class="short faint nowrap flex-none" title={n === 1 ? text : w('shared', { n })} data-testid="row-lease">
       {w(n === 1 ? 'short' : 'shortShared')}
       <span class="id mono"><span class="head">{shownId.slice(0, -TAIL_CHARS)}</span>{shownId.slice(-TAIL_CHARS)}</span>
       {#if outcome != null && outcome !== 'exists'}
@@ -75,16 +75,8 @@ function showLease(id: string): void {
 {/if}
 
 <style>
-  p {
-    width: 100%;
-    overflow-wrap: anywhere;
-  }
   .link {
     text-decoration: underline;
-  }
-  .short {
-    flex: none;
-    white-space: nowrap;
   }
   .outcome::before {
     content: "· " / "";

@@ -15,7 +15,7 @@ const { label, hint, numeric = false, sorted, onsort }: Props = $props();
 </script>
 
 <span
-  class="head"
+  class="head ell faint xs min-w-0"
   class:num={numeric}
   title={hint}
   role="columnheader"
@@ -30,15 +30,6 @@ const { label, hint, numeric = false, sorted, onsort }: Props = $props();
 </span>
 
 <style>
-  .head {
-    min-width: 0;
-    overflow: hidden;
-    color: var(--fg-3);
-    font-size: var(--text-xs);
-    line-height: var(--lh-xs);
-    white-space: nowrap;
-    text-overflow: ellipsis;
-  }
   button {
     display: inline-flex;
     align-items: center;

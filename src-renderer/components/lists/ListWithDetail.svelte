@@ -35,7 +35,7 @@ $effect(() => {
 });
 </script>
 
-<div class="split" style:grid-template-rows={isOpen ? `calc(${split.share} * (100% + var(--h-open-toast))) minmax(0, 1fr)` : undefined}>
+<div class="split fill-height" style:grid-template-rows={isOpen ? `calc(${split.share} * (100% + var(--h-open-toast))) minmax(0, 1fr)` : undefined}>
   <div class="rows fill-column" bind:clientHeight={rowsPx} {@attach attach}>{@render children()}</div>
   {#if isOpen}
     <Divider
@@ -55,8 +55,6 @@ $effect(() => {
     position: relative;
     display: grid;
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
   }
   .rows {
     container: stream-list / inline-size;

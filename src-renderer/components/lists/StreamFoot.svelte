@@ -5,14 +5,12 @@ import type { Snippet } from 'svelte';
 const { children }: { children: Snippet } = $props();
 </script>
 
-<footer>
+<footer class="hstack">
   {@render children()}
 </footer>
 
 <style>
   footer {
-    display: flex;
-    align-items: center;
     gap: var(--s-4);
     flex: none;
     height: 24px;

@@ -369,7 +369,7 @@ function onrowclick(event: MouseEvent, index: number): void {
 <div
   bind:this={scroller}
   bind:clientHeight={clientPx}
-  class="list"
+  class="list fill-scroll sm"
   class:pointed={activeShown}
   class:lined
   role={kind}
@@ -427,13 +427,8 @@ function onrowclick(event: MouseEvent, index: number): void {
 <style>
   .list {
     position: relative;
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
     overflow-anchor: none;
     contain: strict;
-    font-size: var(--text-sm);
-    line-height: var(--lh-sm);
   }
   .list:focus-visible {
     outline-offset: -2px;

@@ -62,7 +62,7 @@ function submit(event: SubmitEvent): void {
 </script>
 
 <WriteDialog places={isOver ? [] : places} open {title} {intro} width="620px" testid="{name}-dialog" {onclose}>
-  <form class="stack" onsubmit={submit} data-phase={phase} data-testid="{name}-form" {@attach run.shown}>
+  <form class="stack vstack tabular gap-3" onsubmit={submit} data-phase={phase} data-testid="{name}-form" {@attach run.shown}>
     {@render children()}
     {#if phase === 'reading' || phase === 'checking' || isWriting}
       <div class="progress" role="status">
@@ -104,11 +104,6 @@ function submit(event: SubmitEvent): void {
 </WriteDialog>
 
 <style>
-  .stack {
-    display: grid;
-    gap: var(--s-3);
-    font-variant-numeric: tabular-nums;
-  }
   .stack > :global([role='radiogroup']) {
     justify-self: start;
   }

@@ -59,7 +59,7 @@ const columns: Columns<Row> = $derived([
 
 {#if rows.length > 0}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (the keyboard must be able to scroll it) -->
-  <section class:short={hasSources} tabindex="0" aria-label={w('sample')} data-testid="plan-sample">
+  <section class="framed" class:short={hasSources} tabindex="0" aria-label={w('sample')} data-testid="plan-sample">
     <Table label={w('sample')} {columns} {rows} head={hasSources ? 'sticky' : 'none'} flush />
     {#if total > sample.length}<p class="sm faint">{w('rest', { n: formatInteger(total - sample.length) })}</p>{/if}
   </section>
@@ -70,8 +70,6 @@ const columns: Columns<Row> = $derived([
   section {
     max-height: calc(10.5 * var(--h-row));
     padding: 0 var(--s-3);
-    border: 1px solid var(--line-1);
-    border-radius: var(--r-1);
     overflow-y: auto;
   }
   .name {

@@ -30,8 +30,8 @@ function onkeydown(event: KeyboardEvent): void {
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions (Esc from any control inside closes it) -->
 <aside class="drawer fill-column" aria-label={label} style:width data-testid={testid} data-state={state} {onkeydown}>
-  <header>
-    <div class="title hstack">{@render header()}</div>
+  <header class="hstack">
+    <div class="title hstack grow">{@render header()}</div>
     <IconButton icon="close" label={t('common.close')} onclick={onclose} />
   </header>
   <div class="fill-scroll">{@render children()}</div>
@@ -44,15 +44,8 @@ function onkeydown(event: KeyboardEvent): void {
     background: var(--bg-0);
   }
   header {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     flex: none;
     min-height: var(--h-view);
     padding: 0 var(--s-3) 0 var(--gutter);
-  }
-  .title {
-    flex: 1;
-    min-width: 0;
   }
 </style>

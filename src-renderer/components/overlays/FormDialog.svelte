@@ -74,7 +74,7 @@ function onsubmit(event: SubmitEvent): void {
 
 <WriteDialog open locked={busy} {...dialog}>
   <!-- An error is about the input that was submitted, so an edit withdraws it. -->
-  <form {onsubmit} oninput={() => busy || call.reset()}>
+  <form class="flex-column gap-3" {onsubmit} oninput={() => busy || call.reset()}>
     {@render children?.()}
     {#if write !== undefined}<CallError {call} {...error} />{/if}
     <!-- Makes Enter submit the form, because the buttons are outside it. -->
@@ -93,11 +93,3 @@ function onsubmit(event: SubmitEvent): void {
       onclick={run}>{submitLabel}</Button>
   {/snippet}
 </WriteDialog>
-
-<style>
-  form {
-    display: flex;
-    flex-direction: column;
-    gap: var(--s-3);
-  }
-</style>

@@ -76,12 +76,12 @@ $effect(() =>
 );
 </script>
 
-<div class="host" aria-live="polite" role="status">
+<div class="host flex-none" aria-live="polite" role="status">
   {#if toast}
     {@const isExpanded = expandedId === toast.id}
     {#key toast.id}
       <div class="toast hstack" data-testid="toast" data-toast-id={toast.id} data-kind={toast.kind}>
-        <span class={['mark', TONES[toast.kind]]}>
+        <span class={['mark hstack', TONES[toast.kind]]}>
           <Icon name={toast.kind === 'done' ? 'check' : 'alert'} size={14} />
         </span>
         <div class="text" class:cut={!isExpanded} bind:clientHeight={boxHeight}>
@@ -90,7 +90,7 @@ $effect(() =>
           </p>
         </div>
         {#if toast.action?.warning}<p class="warning t-warn med">{toast.action.warning}</p>{/if}
-        <div class="acts">
+        <div class="acts hstack">
           {#if isExpanded || textHeight > boxHeight}
             <IconButton
               icon={isExpanded ? 'down' : 'up'}
@@ -112,9 +112,6 @@ $effect(() =>
 </div>
 
 <style>
-  .host {
-    flex: none;
-  }
   .toast {
     min-height: var(--h-toast);
     box-shadow: inset 0 1px var(--line-1);
@@ -132,9 +129,7 @@ $effect(() =>
   }
   .mark,
   .acts {
-    display: flex;
     flex: none;
-    align-items: center;
     gap: var(--s-1);
     height: var(--h-toast);
   }

@@ -91,13 +91,13 @@ function onkeydown(event: KeyboardEvent): void {
       {/if}
     {/each}
     <!-- Shifting the tip by its own position keeps it within the plot's width. -->
-    <div class="tip" style:left style:bottom="{highest * 100}%" style:translate="-{left}" data-testid="plot-readout">
+    <div class="tip xs" style:left style:bottom="{highest * 100}%" style:translate="-{left}" data-testid="plot-readout">
       {#if series.length === 1}
         {valueText}
       {:else}
         {time}
         {#each readings as { name, text }}
-          <p><span class="ell">{name}</span> <span class="med nowrap">{text}</span></p>
+          <p class="flex-row justify-between gap-3"><span class="ell">{name}</span> <span class="med nowrap">{text}</span></p>
         {/each}
       {/if}
     </div>
@@ -139,13 +139,6 @@ function onkeydown(event: KeyboardEvent): void {
     border-radius: var(--r-2);
     background: var(--fg-1);
     color: var(--bg-0);
-    font-size: var(--text-xs);
-    line-height: var(--lh-xs);
     font-variant-numeric: tabular-nums;
-  }
-  p {
-    display: flex;
-    justify-content: space-between;
-    gap: var(--s-3);
   }
 </style>

@@ -17,7 +17,7 @@ const { bytes, totalBytes, node } = $derived(snapshot);
 <div data-testid="storage-snapshot" data-state={snapshot.outcome}>
   {#if snapshot.isRunning}
     <!-- Outside the live region below, which would announce every progress update. -->
-    <div class="progress hstack">
+    <div class="hstack gap-3">
       <Meter value={totalBytes === 0 ? 0 : bytes / totalBytes} label={w('copies')} tone="plot" width="200px" />
       <span class="dim">
         {totalBytes === 0
@@ -41,9 +41,3 @@ const { bytes, totalBytes, node } = $derived(snapshot);
     {/if}
   </div>
 </div>
-
-<style>
-  .progress {
-    gap: var(--s-3);
-  }
-</style>

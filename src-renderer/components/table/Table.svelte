@@ -64,7 +64,7 @@ function titleOf(column: Column<Row>, row: Row): string | undefined {
   <!-- Hiding a column can change the table's height, so observing the table itself would cause a resize loop. -->
   <div class="ruler" bind:clientWidth={widthPx}></div>
   {#if head !== 'none'}
-    <div class="line heads" class:sticky={head === 'sticky'} role="row">
+    <div class="line heads subgrid-row" class:sticky={head === 'sticky'} role="row">
       {#each shown as { id, label = '', hint, kind, sorted, onsort } (id)}
         {#if kind === 'actions'}
           <span role="columnheader"><span class="sr-only">{label}</span></span>
@@ -76,14 +76,14 @@ function titleOf(column: Column<Row>, row: Row): string | undefined {
   {/if}
   {#each rows as row, index (key ? key(row) : index)}
     {@const attributes = rowAttributes?.(row)}
-    <div {...attributes} class={['line body', attributes?.class]} role="row">
+    <div {...attributes} class={['line body subgrid-row', attributes?.class]} role="row">
       {#each shown as column (column.id)}
         {@const span = column.span?.(row) ?? 1}
         {#if span > 0}
           <div
             role={column.kind === 'name' ? 'rowheader' : 'cell'}
             class={[
-              'cell',
+              'cell ell min-w-0',
               column.kind === 'number' ? 'num' : column.kind,
               typeof column.class === 'function' ? column.class(row) : column.class,
             ]}
@@ -121,9 +121,6 @@ function titleOf(column: Column<Row>, row: Row): string | undefined {
     inset-inline: 0;
   }
   .line {
-    display: grid;
-    grid-template-columns: subgrid;
-    grid-column: 1 / -1;
     align-items: center;
     min-height: var(--h-row);
     padding-inline: var(--gutter);
@@ -151,12 +148,6 @@ function titleOf(column: Column<Row>, row: Row): string | undefined {
   }
   .body.on {
     background: var(--accent-soft);
-  }
-  .cell {
-    min-width: 0;
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
   }
   .name,
   .inline,

@@ -79,7 +79,7 @@ const isSensitive = $derived(
     </p>
   {/if}
   {#if diff.error !== undefined}
-    <p class="failed sm t-danger" role="alert">{w('failed', { error: errorText(diff.error) })}</p>
+    <p class="sm t-danger inset-2" role="alert">{w('failed', { error: errorText(diff.error) })}</p>
   {:else if diff.value !== undefined}
     <DiffBody diff={diff.value} {label} {testid} {isInline} {equalText} />
   {/if}
@@ -104,8 +104,5 @@ const isSensitive = $derived(
   .state {
     flex: 1;
     text-align: right;
-  }
-  .failed {
-    padding: var(--s-2) var(--gutter);
   }
 </style>

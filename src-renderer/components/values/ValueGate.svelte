@@ -24,22 +24,16 @@ const isHidden = useIsHidden();
 </script>
 
 {#if hasValue && isHidden()}
-  <p class="sm dim" data-testid="value-hidden">
+  <p class="sm dim hstack" data-testid="value-hidden">
     {w('valuesHidden')}
     <RevealButton isRevealed={false} onchange={() => (reveal.isOn = true)} />
   </p>
 {:else}
-  <div oninputcapture={() => (reveal.isOn = true)}>{@render children()}</div>
+  <div class="contents" oninputcapture={() => (reveal.isOn = true)}>{@render children()}</div>
 {/if}
 
 <style>
   p {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     min-height: var(--h-control);
-  }
-  div {
-    display: contents;
   }
 </style>

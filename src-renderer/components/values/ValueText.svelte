@@ -35,7 +35,7 @@ const text = $derived(shown.value?.lines.join('\n') ?? '');
 </script>
 
 {#if reveal.isOn || isHidden() || shown.value?.isSensitive}
-  <p class="secret hstack sm dim">
+  <p class="secret hstack sm dim justify-between">
     <span>{reveal.isOn ? '' : w(isHidden() ? 'valuesHidden' : 'masked')}</span>
     <RevealButton isRevealed={reveal.isOn} onchange={(isOn) => (reveal.isOn = isOn)} />
   </p>
@@ -59,9 +59,6 @@ const text = $derived(shown.value?.lines.join('\n') ?? '');
 {/if}
 
 <style>
-  .secret {
-    justify-content: space-between;
-  }
   .secret,
   .say {
     flex: none;

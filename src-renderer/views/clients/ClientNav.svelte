@@ -44,7 +44,7 @@ function rate(perSecond: number): string {
 }
 </script>
 
-<nav aria-label={w('clientsLabel')}>
+<nav class="flex-column" aria-label={w('clientsLabel')}>
   <div class="fill-scroll" {@attach scroll.attach}>
     <button type="button" aria-current={selected === undefined} data-testid="clients-all" onclick={() => onselect(undefined)}>
       {w('allClients')}
@@ -52,13 +52,13 @@ function rate(perSecond: number): string {
     {#each clients as one (one.id)}
       {@const pid = shownPid(one, shared)}
       <button type="button" aria-current={selected === one.id} data-testid="client-row" onclick={() => onselect(one.id)}>
-        <span class="line">
-          <span class={['grow name', one.isConnected ? 'med' : 'dim']}>{displayText(one.name)}{#if pid}{` (${pid})`}{/if}</span>
+        <span class="line flex-row min-w-0">
+          <span class={['grow name text-break', one.isConnected ? 'med' : 'dim']}>{displayText(one.name)}{#if pid}{` (${pid})`}{/if}</span>
           {#if one.perSecond !== null && one.isConnected}
             <span class="num dim">{w('perSecond', { n: rate(one.perSecond) })}</span>
           {/if}
         </span>
-        <span class="xs faint name">{summary(one)}</span>
+        <span class="xs faint name text-break">{summary(one)}</span>
       </button>
     {/each}
   </div>
@@ -66,8 +66,6 @@ function rate(perSecond: number): string {
 
 <style>
   nav {
-    display: flex;
-    flex-direction: column;
     min-height: 0;
     border-right: 1px solid var(--line-1);
   }
@@ -88,13 +86,5 @@ function rate(perSecond: number): string {
   button[aria-current="true"] {
     background: var(--accent-soft);
     box-shadow: inset 2px 0 0 var(--accent);
-  }
-  .name {
-    overflow-wrap: anywhere;
-  }
-  .line {
-    display: flex;
-    gap: var(--s-2);
-    min-width: 0;
   }
 </style>

@@ -69,7 +69,7 @@ function leaseText({ ttl, sinceMs, isRenewed }: ClientLease): string {
 </script>
 
 {#snippet link(label: string, params: Record<string, string>)}
-  <button type="button" class="link" title={label} onclick={() => app.navigate('leases', params)}><KeyName shown={label} /></button>
+  <button type="button" class="link min-w-0" title={label} onclick={() => app.navigate('leases', params)}><KeyName shown={label} /></button>
 {/snippet}
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls must take the focus) -->
@@ -82,17 +82,17 @@ function leaseText({ ttl, sinceMs, isRenewed }: ClientLease): string {
     <ul>
       {#each watches as watch, index (index)}
         {@const isSuspect = watch.isEmpty || (watch.events === 0 && watch.causes.length > 0)}
-        <li data-testid="client-watch">
+        <li class="subgrid-row" data-testid="client-watch">
           <span class="faint">{w('watch')}</span>
-          <span class="name" title={spanText(watch)}><KeyName shown={spanText(watch)} /></span>
+          <span class="name flex-row min-w-0" title={spanText(watch)}><KeyName shown={spanText(watch)} /></span>
           <span class={isSuspect ? 't-warn' : 'dim'}>{watchText(watch)}</span>
         </li>
       {/each}
       {#each leases as lease (lease.id)}
         {@const [key] = lease.keys}
-        <li data-testid="client-lease">
+        <li class="subgrid-row" data-testid="client-lease">
           <span class="faint">{w('lease')}</span>
-          <span class="name">
+          <span class="name flex-row min-w-0">
             {@render link(key === undefined ? formatLeaseId(lease.id) : displayBytes(key), { id: lease.id })}
             {#if lease.keyCount > 1}<span class="faint nowrap">{w('moreKeys', { n: lease.keyCount - 1 })}</span>{/if}
           </span>
@@ -100,7 +100,7 @@ function leaseText({ ttl, sinceMs, isRenewed }: ClientLease): string {
         </li>
       {/each}
       {#each locks as { name, isHolder }, index (index)}
-        <li data-testid="client-lock">
+        <li class="subgrid-row" data-testid="client-lock">
           <span class="faint">{w('lock')}</span>
           {@render link(displayBytes(name), { tab: 'locks', lock: displayBytes(name) })}
           <span class="dim">{isHolder === null ? '' : w(isHolder ? 'holder' : 'waiter')}</span>
@@ -131,18 +131,7 @@ function leaseText({ ttl, sinceMs, isRenewed }: ClientLease): string {
     column-gap: var(--s-4);
   }
   li {
-    display: grid;
-    grid-column: 1 / -1;
-    grid-template-columns: subgrid;
     align-items: center;
     min-height: 24px;
-  }
-  .name {
-    display: flex;
-    gap: var(--s-2);
-  }
-  .name,
-  .link {
-    min-width: 0;
   }
 </style>

@@ -29,10 +29,10 @@ let opened = $state.raw<object | null>(null);
 </script>
 
 <section data-testid={testid}>
-  <h2>{title}</h2>
+  <h2 class="strong">{title}</h2>
   {#each lines.slice(0, MAX_LINES) as line (line)}
     <div class="line mono" style:margin-left="{line.depth * INDENT_PX}px">
-      <span class="faint">{line.name}</span>
+      <span class="faint flex-none">{line.name}</span>
       {#if line.stored}
         <button
           type="button"
@@ -43,11 +43,11 @@ let opened = $state.raw<object | null>(null);
           onclick={() => (opened = opened === line ? null : line)}
         ><ValuePreview {client} {clusterId} {...line.stored} /></button>
       {:else if line.text !== undefined}
-        <span class="text"><ExactText shown={line.text} /></span>
+        <span class="text text-break min-w-0"><ExactText shown={line.text} /></span>
       {/if}
     </div>
     {#if line.stored && opened === line}
-      <div class="value"><ValueText {client} {clusterId} {...line.stored} /></div>
+      <div class="value border-bottom"><ValueText {client} {clusterId} {...line.stored} /></div>
     {/if}
   {:else}
     <p class="faint">{w('noFields')}</p>
@@ -62,9 +62,6 @@ let opened = $state.raw<object | null>(null);
     border-top: 1px solid var(--line-1);
     font-size: var(--text-sm);
   }
-  h2 {
-    font-weight: var(--weight-strong);
-  }
   h2,
   p,
   .line {
@@ -74,15 +71,5 @@ let opened = $state.raw<object | null>(null);
     display: flex;
     gap: var(--s-2);
     line-height: 19px;
-  }
-  .line > .faint {
-    flex: none;
-  }
-  .text {
-    min-width: 0;
-    overflow-wrap: anywhere;
-  }
-  .value {
-    border-bottom: 1px solid var(--line-1);
   }
 </style>

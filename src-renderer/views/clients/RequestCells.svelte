@@ -35,7 +35,7 @@ const bytes = $derived(row.requestBytes + row.responseBytes);
 const result = $derived(inLanguage(resultText(row.result), app.i18n.language));
 </script>
 
-<div class="cells request-columns" data-testid="request-row" data-method={row.method} data-failed={row.isFailure}>
+<div class="cells request-columns list-cells" data-testid="request-row" data-method={row.method} data-failed={row.isFailure}>
   <span role="gridcell" class="num faint time">{formatClockMs(row.atMs)}</span>
   {#if columns.includes('client')}
     <span role="gridcell" class="parts dim" title={row.client && clientText(row.client)}>
@@ -63,7 +63,6 @@ const result = $derived(inLanguage(resultText(row.result), app.i18n.language));
 <style>
   .cells {
     grid-template-rows: 100%;
-    height: 100%;
     white-space: nowrap;
   }
   .parts {

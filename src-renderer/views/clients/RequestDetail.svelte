@@ -85,7 +85,7 @@ const facts = $derived(
 <Drawer label={w('detailLabel')} width="100%" testid="request-detail" {onclose}>
   {#snippet header()}
     <DetailTitle>
-      <span class="title">
+      <span class="title flex-row items-baseline">
         <span class="strong">{row.method}</span>
         {#if span}<KeyName shown={spanText(span)} wrap />{/if}
       </span>
@@ -101,11 +101,11 @@ const facts = $derived(
   {/snippet}
   {#each row.reasons as reason}
     <Notice tone="warn" testid="request-reason">
-      <span class="reason">{inLanguage(reasonText(reason, app.hidesValues), app.i18n.language)}</span>
+      <span class="text-break">{inLanguage(reasonText(reason, app.hidesValues), app.i18n.language)}</span>
     </Notice>
   {:else}
     {#if row.result.kind === 'error'}
-      <Notice tone="warn" testid="request-reason"><span class="reason">{displayText(row.result.message)}</span></Notice>
+      <Notice tone="warn" testid="request-reason"><span class="text-break">{displayText(row.result.message)}</span></Notice>
     {/if}
   {/each}
   {#if hasEffects}
@@ -114,7 +114,7 @@ const facts = $derived(
       <h2 class="strong">{w('effects')}</h2>
       {#each row.effects as effect (effect)}
         {@const note = effectNote(effect)}
-        <div class="effect">
+        <div class="flex-row items-baseline">
           <span class="nowrap">{inLanguage(clientsMessage(effect.kind), language)}</span>
           <KeyName shown={spanText(effect)} wrap />
           <span class="faint nowrap">
@@ -145,22 +145,9 @@ const facts = $derived(
 </Drawer>
 
 <style>
-  .reason {
-    overflow-wrap: anywhere;
-  }
-  .title {
-    display: flex;
-    align-items: baseline;
-    gap: var(--s-2);
-  }
   .title > .strong {
     flex: none;
     max-width: 100%;
-  }
-  .effect {
-    display: flex;
-    align-items: baseline;
-    gap: var(--s-2);
   }
   section {
     padding: var(--s-2) var(--gutter);

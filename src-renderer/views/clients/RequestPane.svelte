@@ -126,7 +126,7 @@ function resume(): void {
 }
 </script>
 
-<section class="pane" bind:clientWidth={listPx} style:--tracks={tracks}>
+<section class="pane grow flex-column" bind:clientWidth={listPx} style:--tracks={tracks}>
   <div class="bar">
     <SearchField
       bind:value={search.prefix}
@@ -177,7 +177,7 @@ function resume(): void {
     onhide={hideRow}
   >
     {#snippet heads()}
-      <div class="heads request-columns" role="row">
+      <div class="request-columns list-cells list-heads flex-none" role="row">
         {#each columns as column (column)}
           <ColumnHead label={w(column)} numeric={NUMERIC_COLUMNS.includes(column)} />
         {/each}
@@ -236,10 +236,6 @@ function resume(): void {
 <style>
   .pane {
     container: stream-pane / size;
-    display: flex;
-    flex: 1;
-    flex-direction: column;
-    min-width: 0;
     min-height: 200px;
     overflow: hidden;
   }
@@ -250,18 +246,9 @@ function resume(): void {
     padding-block: var(--s-1);
   }
   .pane :global(.request-columns) {
-    display: grid;
-    align-items: center;
     grid-template-columns: var(--tracks);
-    column-gap: var(--s-3);
-    padding: 0 var(--gutter);
   }
   .link {
     text-decoration: underline;
-  }
-  .heads {
-    flex: none;
-    height: 26px;
-    border-bottom: 1px solid var(--line-1);
   }
 </style>

@@ -164,7 +164,7 @@ async function clear(): Promise<void> {
     {#if list?.isPartial}<Notice>{w('partial')}</Notice>{/if}
     <div class="desk">
       <ClientNav {clients} {shared} selected={selected?.id ?? only} isHidden={(one) => search.isHidden(one)} onselect={(id) => (search.client = id)} />
-      <div class="main">
+      <div class="main flex-column">
         {#if selected}<ClientPanel view={selected} {client} {clusterId} />{/if}
         <RequestPane {requests} {list} {search} {shared} {client} {cluster} />
       </div>
@@ -182,8 +182,6 @@ async function clear(): Promise<void> {
     min-height: 0;
   }
   .main {
-    display: flex;
-    flex-direction: column;
     min-height: 0;
     overflow-y: auto;
   }

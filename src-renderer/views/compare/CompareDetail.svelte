@@ -58,7 +58,7 @@ function openKey(side: SideName): void {
 
 <Drawer label={w('values')} width="100%" testid="compare-detail" {onclose}>
   {#snippet header()}
-    <div class="head">
+    <div class="head hstack grow">
       <DetailTitle>
         <KeyName shown={displayBytes(result.keyOf(entry.left ? 'left' : 'right', entry.name))} wrap />
         {#snippet meta()}
@@ -71,7 +71,7 @@ function openKey(side: SideName): void {
           {/each}
         {/snippet}
       </DetailTitle>
-      <div class="actions">
+      <div class="actions hstack">
         {#if entry.left && wording.clusters.left !== undefined && result.progress !== null}
           <ManifestsButton
             {client}
@@ -93,7 +93,7 @@ function openKey(side: SideName): void {
     </div>
   {/snippet}
   {#await values then { left, right }}
-    <div class="values">
+    <div class="flex h-full border-top">
       <ValueDiff
         {client}
         before={stored('left', left)}
@@ -111,14 +111,8 @@ function openKey(side: SideName): void {
 <style>
   .head,
   .actions {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 0 var(--s-2);
-  }
-  .head {
-    flex: 1;
-    min-width: 0;
   }
   /* The buttons move below a key that they would squeeze. */
   .head > :global(:first-child) {
@@ -126,11 +120,6 @@ function openKey(side: SideName): void {
   }
   .actions {
     padding-block: var(--s-1);
-  }
-  .values {
-    display: flex;
-    height: 100%;
-    border-top: 1px solid var(--line-1);
   }
   .legend {
     display: inline-block;

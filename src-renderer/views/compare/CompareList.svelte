@@ -200,7 +200,7 @@ function sizesOf({ left, right }: CompareEntry): string {
 
 {#snippet folderCells(index: number, folder: CompareFolder)}
   {@const shown = folderText(folder.name) || w('topLevel')}
-  <div class="cells folder" data-testid="compare-folder">
+  <div class="cells folder list-cells" data-testid="compare-folder">
     <span role="gridcell" class="name" title={shown}>
       {@render mark(index, shown)}
       <KeyName {shown} />
@@ -211,7 +211,7 @@ function sizesOf({ left, right }: CompareEntry): string {
 
 {#snippet keyCells(index: number, entry: CompareEntry)}
   {@const shown = textOf(entry.name)}
-  <div class="cells" data-testid="compare-row" data-kind={entry.kind}>
+  <div class="cells list-cells" data-testid="compare-row" data-kind={entry.kind}>
     <span role="gridcell" class="name" title={shown}>
       {@render mark(index, shown)}
       <KeyName {shown} prefix={headingOf(entry)} />
@@ -240,7 +240,7 @@ function sizesOf({ left, right }: CompareEntry): string {
   </div>
 {/snippet}
 
-<div class="place" class:named={sides !== undefined} style:--key-width="{keyPx}px" style:--status-width="{statusCells}ch">
+<div class="flex-column fill-height" class:named={sides !== undefined} style:--key-width="{keyPx}px" style:--status-width="{statusCells}ch">
   <VirtualList
     bind:this={list}
     lined={false}
@@ -261,7 +261,7 @@ function sizesOf({ left, right }: CompareEntry): string {
     testid="compare-list"
   >
     {#snippet heads()}
-      <div class="cells heads" role="row">
+      <div class="cells list-cells list-heads" role="row">
         <span role="columnheader" class="name xs faint">
           <Checkbox
             checked={listedState === 'all'}
@@ -291,23 +291,13 @@ function sizesOf({ left, right }: CompareEntry): string {
 <Menu open={menu !== null} anchor={menu?.anchor} label={w('ignoreAnyField')} items={menu?.items ?? []} onclose={() => (menu = null)} />
 
 <style>
-  .place {
-    display: flex;
-    flex: 1;
-    flex-direction: column;
-    min-height: 0;
-  }
   /* The heading names both sides. */
   .named {
     --summary-width: 40%;
   }
   .cells {
-    display: grid;
     grid-template-columns: minmax(0, var(--key-width)) minmax(0, var(--status-width)) minmax(var(--summary-width, 20%), 1fr) auto;
-    align-items: center;
     gap: var(--s-4);
-    height: 100%;
-    padding: 0 var(--gutter);
     white-space: nowrap;
   }
   .cells.folder {
@@ -315,10 +305,6 @@ function sizesOf({ left, right }: CompareEntry): string {
     grid-template-columns: minmax(0, 1fr) auto;
     box-shadow: inset 0 -1px var(--line-1);
     background: color-mix(in srgb, var(--fg-1) 3%, transparent);
-  }
-  .heads {
-    height: 26px;
-    border-bottom: 1px solid var(--line-1);
   }
   .name,
   .what,

@@ -57,7 +57,7 @@ const found = $derived(
 );
 </script>
 
-<section aria-label={w('obstacles')} data-testid="copy-obstacles">
+<section class="vstack gap-1" aria-label={w('obstacles')} data-testid="copy-obstacles">
   {#if error}
     <Notice tone="danger">{errorText(error)}</Notice>
   {:else if !obstacles?.isDone}
@@ -67,7 +67,7 @@ const found = $derived(
     <p class="med">{w(found.length === 0 ? 'noObstacles' : 'obstacles')}</p>
     {#each found as { kind, count, sample } (kind)}
       <details class="sm" data-testid="obstacle-{kind}">
-        <summary><b class="med">{w(kind, { n: count })}</b> <span class="dim">{w(`${kind}Text`)}</span></summary>
+        <summary><b class="med mr-1">{w(kind, { n: count })}</b> <span class="dim">{w(`${kind}Text`)}</span></summary>
         <ul class="mono">
           {#each sample as key, i (i)}<li><KeyName shown={displayBytes(key)} /></li>{/each}
           {#if count > sample.length}<li class="faint">{viewMessages('andMore', { n: count - sample.length })}</li>{/if}
@@ -79,18 +79,10 @@ const found = $derived(
 </section>
 
 <style>
-  section {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: var(--s-1);
-  }
   summary {
     min-height: 24px;
     padding-left: var(--s-3);
     text-indent: calc(-1 * var(--s-3));
-  }
-  b {
-    margin-right: var(--s-1);
   }
   ul {
     padding: 0 0 var(--s-1) var(--s-3);

@@ -109,17 +109,14 @@ function onsubmit(event: SubmitEvent): void {
   </div>
 {/snippet}
 
-<form class="sides" {onsubmit}>
-  <div class="both">{@render fields('left')}{@render fields('right')}</div>
+<form class="sides hstack" {onsubmit}>
+  <div class="both grow">{@render fields('left')}{@render fields('right')}</div>
   <IconButton icon="swap" label={w('swap')} disabled={!isComplete} testid="compare-swap" onclick={() => submit(form.right, form.left)} />
   <Button type="submit" variant={request.isReady ? 'default' : 'primary'} disabled={!isComplete} testid="compare-run">{w('compare')}</Button>
 </form>
 
 <style>
   .sides {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     flex: none;
     padding: 6px var(--gutter);
     border-bottom: 1px solid var(--line-1);
@@ -128,8 +125,6 @@ function onsubmit(event: SubmitEvent): void {
     display: grid;
     grid-template-columns: repeat(auto-fit, minmax(min(100%, 600px), 1fr));
     gap: var(--s-1) var(--s-5);
-    flex: 1;
-    min-width: 0;
   }
   .side {
     display: grid;

@@ -180,7 +180,7 @@ function closeCopy(hasWritten: boolean): void {
   {/if}
   {#each captions.notices as { text, tone }}<Notice {tone} testid="compare-notice">{text}</Notice>{/each}
   {#if model.ignoredFields.length > 0}<IgnoredFieldsBar {model} />{/if}
-  <div class="body">
+  <div class="body flex-column fill-height">
     {#if request.isSame}
       <div role="status"><EmptyState title={w('sameSidesTitle')} text={w('sameSidesText')} /></div>
     {:else if !request.isReady}
@@ -223,9 +223,5 @@ function closeCopy(hasWritten: boolean): void {
 <style>
   .body {
     container: stream-pane / size;
-    display: flex;
-    flex-direction: column;
-    flex: 1;
-    min-height: 0;
   }
 </style>

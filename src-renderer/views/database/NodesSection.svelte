@@ -95,7 +95,7 @@ const columns: Columns<(typeof rows)[number]> = $derived([
 {/snippet}
 
 <section aria-labelledby="database-nodes">
-  <div class="section-head">
+  <div class="section-head mb-0 inset">
     <h2 id="database-nodes">{w('nodes')}</h2>
     <span class="note">{w('nodesNote')}</span>
     {#if canManage}
@@ -124,9 +124,5 @@ const columns: Columns<(typeof rows)[number]> = $derived([
 <style>
   section {
     padding-top: var(--s-4);
-  }
-  .section-head {
-    padding: 0 var(--gutter);
-    margin-bottom: 0;
   }
 </style>

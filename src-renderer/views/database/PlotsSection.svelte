@@ -58,8 +58,8 @@ const rows = $derived<Row[]>([
 
 <div class="plots" data-testid="database-plots">
   {#each rows as { id, title, note, series, formatY } (id)}
-    <section aria-labelledby="database-{id}">
-      <div class="section-head">
+    <section class="min-w-0" aria-labelledby="database-{id}">
+      <div class="section-head mb-0">
         <h2 id="database-{id}">{title}</h2>
         <span class="note ell" title={note} data-testid="database-{id}-note">{note}</span>
       </div>
@@ -75,11 +75,5 @@ const rows = $derived<Row[]>([
     gap: var(--s-4) var(--s-6);
     padding: var(--s-4) var(--gutter);
     border-bottom: 1px solid var(--line-1);
-  }
-  section {
-    min-width: 0;
-  }
-  .section-head {
-    margin-bottom: 0;
   }
 </style>

@@ -49,7 +49,7 @@ const columns: Columns<DatabaseView['tables'][number]> = $derived([
 </script>
 
 <section aria-labelledby="database-tables" data-testid="database-tables">
-  <div class="section-head">
+  <div class="section-head mb-0 inset">
     <h2 id="database-tables">{w('tables')}</h2>
     <span class="note">
       {view.tables.length === 0 ? w('tablesNone') : w('tablesNote', { size: formatBytes(bytes) })}
@@ -62,7 +62,7 @@ const columns: Columns<DatabaseView['tables'][number]> = $derived([
     </div>
   </div>
   {#if behind.length > 0}
-    <div class="behind" data-testid="database-vacuum">
+    <div class="vstack gap-1 inset-2" data-testid="database-vacuum">
       <p>
         <b class="t-warn">{w('vacuum', { tables: behind.map(({ name }) => name).join(', ') })}</b>
         {w('vacuumText')}
@@ -83,14 +83,5 @@ const columns: Columns<DatabaseView['tables'][number]> = $derived([
 <style>
   section {
     padding: var(--s-5) 0 var(--s-4);
-  }
-  .section-head {
-    padding: 0 var(--gutter);
-    margin-bottom: 0;
-  }
-  .behind {
-    display: grid;
-    gap: var(--s-1);
-    padding: var(--s-2) var(--gutter);
   }
 </style>

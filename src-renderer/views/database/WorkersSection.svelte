@@ -52,7 +52,7 @@ const columns: Columns<DatabaseWorker> = $derived([
 {/snippet}
 
 <section aria-labelledby="database-workers" data-testid="database-workers">
-  <div class="section-head">
+  <div class="section-head mb-0 inset">
     <h2 id="database-workers">{w('workers')}</h2>
     <span class="note">{w('workersNote')}</span>
   </div>
@@ -73,10 +73,6 @@ const columns: Columns<DatabaseWorker> = $derived([
 <style>
   section {
     padding-top: var(--s-5);
-  }
-  .section-head {
-    padding: 0 var(--gutter);
-    margin-bottom: 0;
   }
   .percent {
     flex: none;

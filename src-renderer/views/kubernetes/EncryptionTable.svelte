@@ -54,16 +54,16 @@ const keyColumns: Columns<string> = $derived([
 </script>
 
 {#snippet groupCell(group: EncryptionGroup)}
-  <button type="button" class="link ell" onclick={() => model.open(null, encryptionIdOf(group))}>{label(group)}</button>
+  <button type="button" class="link ell min-w-0" onclick={() => model.open(null, encryptionIdOf(group))}>{label(group)}</button>
 {/snippet}
 
 {#snippet keyIdCell({ keyId }: EncryptionGroup)}
   {#if keyId === null}<span class="t-warn">{w('keyIdUnknown')}</span>
-  {:else}<span class="mono key-id" translate="no">{displayText(keyId ?? '')}</span>{/if}
+  {:else}<span class="mono text-break" translate="no">{displayText(keyId ?? '')}</span>{/if}
 {/snippet}
 
 {#snippet keyCell(shown: string)}
-  <button type="button" class="link" title={shown} onclick={() => app.navigate('keys', routeOfKey(shown))}>
+  <button type="button" class="link min-w-0" title={shown} onclick={() => app.navigate('keys', routeOfKey(shown))}>
     <KeyName {shown} prefix={displayText(store)} />
   </button>
 {/snippet}
@@ -91,18 +91,6 @@ const keyColumns: Columns<string> = $derived([
     <EmptyState title={w(opened.length === 0 ? 'noneWithKey' : 'noMatch')} />
   {:else}
     <Table label={w('count')} columns={keyColumns} rows={matching.slice(0, MAX_ROWS)} head="sticky" />
-    {#if matching.length > MAX_ROWS}<p class="more sm dim">{w('more', { n: matching.length - MAX_ROWS })}</p>{/if}
+    {#if matching.length > MAX_ROWS}<p class="sm dim inset-2">{w('more', { n: matching.length - MAX_ROWS })}</p>{/if}
   {/if}
 {/if}
-
-<style>
-  .link {
-    min-width: 0;
-  }
-  .key-id {
-    overflow-wrap: anywhere;
-  }
-  .more {
-    padding: var(--s-2) var(--gutter);
-  }
-</style>

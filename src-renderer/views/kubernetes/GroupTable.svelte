@@ -140,11 +140,5 @@ const columns: Columns<Group> = $derived([
     rowAttributes={({ id }) => ({ 'data-testid': 'kubernetes-group', 'data-id': id })}
     head="sticky"
   />
-  {#if rows.length > MAX_ROWS}<p class="more sm dim">{w('more', { n: rows.length - MAX_ROWS })}</p>{/if}
+  {#if rows.length > MAX_ROWS}<p class="sm dim inset-2">{w('more', { n: rows.length - MAX_ROWS })}</p>{/if}
 {/if}
-
-<style>
-  .more {
-    padding: var(--s-2) var(--gutter);
-  }
-</style>

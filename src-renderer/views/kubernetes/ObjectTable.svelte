@@ -78,7 +78,7 @@ const columns: Columns<InventoryObject> = $derived([
 
 {#snippet keyCell(object: Listed)}
   {@const shown = keyOf(object)}
-  <button type="button" class="link" title={shown} onclick={() => app.navigate('keys', routeOfKey(shown))}>
+  <button type="button" class="link min-w-0" title={shown} onclick={() => app.navigate('keys', routeOfKey(shown))}>
     <KeyName {shown} prefix={displayText(store)} />
   </button>
   {#if 'count' in object && object.count === 0}<Badge>{w('deleted')}</Badge>
@@ -98,9 +98,3 @@ const columns: Columns<InventoryObject> = $derived([
 {:else}
   <Table label={w(model.tab)} {columns} rows={ranked.filter(matches)} key={keyOf} {rowAttributes} head="sticky" />
 {/if}
-
-<style>
-  .link {
-    min-width: 0;
-  }
-</style>

@@ -162,7 +162,7 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
     <ReadFailure text="{w('failed')}. {errorText(model.error)}" testid="kubernetes-failed" onretry={() => model.scan(store)} />
   {/if}
   {#if inventory === null && progress !== null}
-    <div class="rows"><Skeleton label={w('scan_values')} /></div>
+    <div class="rows fill-scroll"><Skeleton label={w('scan_values')} /></div>
   {:else if inventory === null}
     <EmptyState title={w('idle')} text={w('idleText')}>
       <Button variant="primary" testid="kubernetes-scan" onclick={() => model.scan(store)}>{w('scan')}</Button>
@@ -192,7 +192,7 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
         <h2 class="med ell">{withinName}</h2>
       </div>
     {/if}
-    <div class="rows" id={panelId} {@attach scroll.attach} role="tabpanel" aria-label={w(model.tab)}>
+    <div class="rows fill-scroll" id={panelId} {@attach scroll.attach} role="tabpanel" aria-label={w(model.tab)}>
       {#if isGrouped}
         <GroupTable {model} {inventory} {store} onexport={(slice) => (recovering = slice)} />
       {:else if model.tab === 'encryption'}
@@ -227,11 +227,3 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
 {#if exporting !== null}
   <ManifestsDialog {client} {cluster} scope={exporting} onclose={() => (exporting = null)} />
 {/if}
-
-<style>
-  .rows {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
-  }
-</style>

@@ -34,19 +34,15 @@ const preview = $derived(lookup.result?.preview);
 </script>
 
 {#if preview !== undefined && preview.kind !== 'empty'}
-  <span class={['dim', isBelow ? 'below' : 'beside-key']} data-testid="lease-value">
+  <span class={['dim', isBelow ? 'below line-clamp' : 'beside-key']} data-testid="lease-value">
     <span class="text"><PreviewText {preview} /></span>
   </span>
 {/if}
 
 <style>
   .below {
-    display: -webkit-box;
-    overflow: hidden;
+    --lines: 3;
     overflow-wrap: anywhere;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 3;
-    line-clamp: 3;
   }
   /* The margin cancels the row's gap, so that the value takes only the space that the key leaves. */
   .beside-key {

@@ -100,9 +100,9 @@ async function keepAlive(): Promise<void> {
     <CopyButton text={shownId} label={w('copyId')} />
     {#if shown !== 'frozen'}<CommandButton command={leaseCommand(clientSettings, id, 'timetolive', '--keys')} />{/if}
   {/snippet}
-  <div class="content">
+  <div class="content flex-column h-full">
     <div class="part">
-      <p class="big">
+      <p class="big nowrap flex-row items-baseline mb-1">
         <b class={[`t-${toneOf(shown)}`, shown === 'halted' && 'faint']} data-testid="lease-left">{figure}</b>
         <span class="dim grow">{unit}</span>
         {#if shown === 'stopped' || shown === 'halted'}
@@ -111,7 +111,7 @@ async function keepAlive(): Promise<void> {
       </p>
       <LeaseHistory history={item?.isRead || shown === 'gone' ? detail.history : null} ended={detail.ended} state={shown} {grantedTtl} />
       {#if canChange || (isKeptAlive && shown !== 'gone')}
-        <div class="acts">
+        <div class="acts hstack text-break mt-3 flex-wrap">
           <Button disabled={call.isRunning || isOverdue} testid="lease-renew" onclick={() => void renew()}>
             {w('renewOnce')}
           </Button>
@@ -131,7 +131,7 @@ async function keepAlive(): Promise<void> {
       {/if}
       {#if role !== undefined && shown !== 'gone'}
         {@const lock = role.lock.id}
-        <p class="sm role">
+        <p class="sm role hstack text-break mt-3">
           {roleText(role, l)}
           <Button size="sm" testid="lease-lock" onclick={() => app.navigate('leases', { lock })}>{l('showLock')}</Button>
         </p>
@@ -149,37 +149,14 @@ async function keepAlive(): Promise<void> {
 </Drawer>
 
 <style>
-  .content {
-    display: flex;
-    flex-direction: column;
-    height: 100%;
-  }
   .part {
     padding: 0 var(--gutter) var(--s-4);
-  }
-  .big {
-    display: flex;
-    align-items: baseline;
-    gap: var(--s-2);
-    margin-bottom: var(--s-1);
-    white-space: nowrap;
   }
   .big b {
     font-size: var(--text-xl);
     line-height: var(--lh-xl);
     font-weight: var(--weight-strong);
     font-variant-numeric: tabular-nums;
-  }
-  .acts,
-  .role {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-    margin-top: var(--s-3);
-    overflow-wrap: anywhere;
-  }
-  .acts {
-    flex-wrap: wrap;
   }
   .acts > :global(:last-child),
   .role > :global(:last-child) {

@@ -47,7 +47,7 @@ function openKey(index: number): void {
 }
 </script>
 
-<section>
+<section class="flex-column">
   <header>
     <h2 class="strong">{heading}</h2>
     {#if canAttach !== null}
@@ -73,7 +73,7 @@ function openKey(index: number): void {
   {#if keys !== null && keys.length > MAX_WRAPPED}
     <VirtualList count={keys.length} label={heading} kind="listbox" testid="lease-keys" onopen={openKey}>
       {#snippet row(index)}
-        <span class="line hstack" title={keyAt(index)}><KeyName shown={keyAt(index)} /><KeyValue {previews} shown={keyAt(index)} /></span>
+        <span class="line hstack nowrap h-full" title={keyAt(index)}><KeyName shown={keyAt(index)} /><KeyValue {previews} shown={keyAt(index)} /></span>
       {/snippet}
     </VirtualList>
   {:else if keys !== null && keys.length > 0}
@@ -94,8 +94,6 @@ function openKey(index: number): void {
 
 <style>
   section {
-    display: flex;
-    flex-direction: column;
     flex: 1 0 160px;
     padding-top: var(--s-3);
     border-top: 1px solid var(--line-1);
@@ -118,9 +116,5 @@ function openKey(index: number): void {
   }
   li + li {
     margin-top: var(--s-1);
-  }
-  .line {
-    white-space: nowrap;
-    height: 100%;
   }
 </style>

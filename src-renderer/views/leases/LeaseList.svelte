@@ -135,7 +135,7 @@ function sortable(column: SortColumn) {
 </script>
 
 <div
-  class="leases"
+  class="leases flex-column fill-height"
   class:selecting={table.marked.size > 0}
   role="presentation"
   style:--lease-tracks={columns.tracks}
@@ -171,8 +171,8 @@ function sortable(column: SortColumn) {
     {onkey}
   >
     {#snippet heads()}
-      <div class="heads lease-columns" role="row">
-        <span role="columnheader" class="check">
+      <div class="heads lease-columns list-cells list-heads" role="row">
+        <span role="columnheader" class="check flex">
           <Checkbox
             checked={allMarked}
             indeterminate={!allMarked && table.marked.size > 0}
@@ -218,18 +218,8 @@ function sortable(column: SortColumn) {
 </div>
 
 <style>
-  .leases {
-    display: flex;
-    flex-direction: column;
-    flex: 1;
-    min-height: 0;
-  }
   .leases :global(.lease-columns) {
-    display: grid;
     grid-template-columns: var(--lease-tracks);
-    align-items: center;
-    column-gap: 12px;
-    padding: 0 var(--gutter);
   }
   .leases :global(.lease-columns > .select) {
     opacity: 0;
@@ -243,12 +233,5 @@ function sortable(column: SortColumn) {
     .leases :global(.lease-columns > .select) {
       opacity: 1;
     }
-  }
-  .heads {
-    height: 26px;
-    border-bottom: 1px solid var(--line-1);
-  }
-  .check {
-    display: flex;
   }
 </style>

@@ -64,8 +64,8 @@ const isGone = $derived(state === 'gone');
 const isNameless = $derived(item.row.hasLockKey === true && isLockKey(typedBytes(name), id));
 </script>
 
-<div class="cells lease-columns" class:gone={isGone} class:apart={followsGroup} data-testid="lease-row" data-id={id}>
-  <span role="gridcell" class="select">
+<div class="lease-columns list-cells nowrap" class:gone={isGone} class:apart={followsGroup} data-testid="lease-row" data-id={id}>
+  <span role="gridcell" class="select flex">
     <Checkbox
       checked={marked}
       disabled={isGone}
@@ -74,7 +74,7 @@ const isNameless = $derived(item.row.hasLockKey === true && isLockKey(typedBytes
       onchange={onmark}
     />
   </span>
-  <span role="gridcell" class="keys hstack" title={name}>
+  <span role="gridcell" class="keys hstack min-w-0" title={name}>
     {#if name === ''}
       <span class="mono faint">{shownId}</span>
       {#if keyCount === 0}<span class="faint">{w('rowNoKeys')}</span>{/if}
@@ -104,18 +104,8 @@ const isNameless = $derived(item.row.hasLockKey === true && isLockKey(typedBytes
 </div>
 
 <style>
-  .cells {
-    height: 100%;
-    white-space: nowrap;
-  }
   .apart {
     box-shadow: inset 0 1px var(--line-2);
-  }
-  .select {
-    display: flex;
-  }
-  .keys {
-    min-width: 0;
   }
   .gone .keys {
     color: var(--fg-3);

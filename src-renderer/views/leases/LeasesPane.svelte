@@ -105,7 +105,7 @@ function enter(): void {
 </script>
 
 <LeasesBar bind:search {model} {cluster} onenter={enter} />
-<div class="split beside" class:open={table.loaded && model.detail !== null}>
+<div class="split beside fill-height" class:open={table.loaded && model.detail !== null}>
   <div class="fill-column">
     {#if table.filter === 'noKeys' && table.loaded && table.scope === undefined}
       <OrphanBar
@@ -181,8 +181,6 @@ function enter(): void {
   .split {
     display: grid;
     grid-template-columns: minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
   }
   .split.open {
     grid-template-columns: minmax(0, 1fr) clamp(332px, 35%, 480px);

@@ -34,14 +34,7 @@ const holders = $derived(
 </script>
 
 {#each holders.slice(0, MAX_HOLDERS) as { name, pid, hasExited }}
-  <p class="sm" class:t-warn={hasExited} data-testid="paused-holder">
+  <p class="sm text-break w-full" class:t-warn={hasExited} data-testid="paused-holder">
     {t(hasExited ? 'leaseExpiry.heldByExited' : 'leaseExpiry.heldBy', { name: displayText(name), pid: String(pid) })}
   </p>
 {/each}
-
-<style>
-  p {
-    width: 100%;
-    overflow-wrap: anywhere;
-  }
-</style>

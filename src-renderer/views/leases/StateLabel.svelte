@@ -43,18 +43,10 @@ const title = $derived(why === undefined ? text : `${text}\n${why}`);
 
 <span
   role="gridcell"
-  class={['state', tone === 'plain' ? 'faint' : `t-${tone}`]}
+  class={['state flex min-w-0 items-center', tone === 'plain' ? 'faint' : `t-${tone}`]}
   {title}
   data-testid="lease-state"
 >
   {#if isShort && glyph !== undefined}<Icon name={glyph} size={12} />{/if}
   <span class={isShort ? 'sr-only' : 'ell'}>{text}</span>
 </span>
-
-<style>
-  .state {
-    display: flex;
-    align-items: center;
-    min-width: 0;
-  }
-</style>

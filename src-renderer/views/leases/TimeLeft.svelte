@@ -23,7 +23,7 @@ const tone = $derived(toneOf(state));
 const left = $derived(formatLeft(leftMs, app.i18n.language));
 </script>
 
-<span role="gridcell" class="left" class:halted={state === 'halted'} data-testid="time-left">
+<span role="gridcell" class="flex items-center" class:halted={state === 'halted'} data-testid="time-left">
   {#if hasMeter && leftMs !== null}
     <Meter
       value={remainingShare(leftMs, grantedTtl)}
@@ -37,10 +37,6 @@ const left = $derived(formatLeft(leftMs, app.i18n.language));
 </span>
 
 <style>
-  .left {
-    display: flex;
-    align-items: center;
-  }
   .halted {
     color: var(--fg-3);
   }

@@ -41,13 +41,13 @@ function pretty(value: unknown): string {
     <CopyButton text={() => lineJson(line)} label={w('copyLine')} />
   {/snippet}
   <p class="message" translate="no"><ExactText lines={line.message} /></p>
-  <div class="section-head"><h2>{w('fields')}</h2></div>
+  <div class="section-head inset"><h2>{w('fields')}</h2></div>
   {#if fields.length === 0}
-    <p class="none">{w('noFields')}</p>
+    <p class="none inset">{w('noFields')}</p>
   {:else}
-    <dl>
+    <dl class="inset">
       {#each fields as [key, value] (key)}
-        <dt translate="no">{key}</dt>
+        <dt class="faint mt-2" translate="no">{key}</dt>
         <dd class="mono"><ExactText lines={nameMembers(pretty(value), names, true)} /></dd>
       {/each}
     </dl>
@@ -60,11 +60,6 @@ function pretty(value: unknown): string {
     overflow-wrap: anywhere;
     white-space: pre-wrap;
   }
-  .section-head,
-  .none,
-  dl {
-    padding: 0 var(--gutter);
-  }
   .none {
     font-size: var(--text-sm);
     color: var(--fg-3);
@@ -73,10 +68,6 @@ function pretty(value: unknown): string {
     font-size: var(--text-sm);
     line-height: 18px;
     padding-bottom: var(--s-4);
-  }
-  dt {
-    margin-top: var(--s-2);
-    color: var(--fg-3);
   }
   dd {
     overflow-wrap: anywhere;

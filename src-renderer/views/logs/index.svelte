@@ -257,10 +257,10 @@ const nodeOptions = $derived([
       </Notice>
     {/if}
     {#if stream !== null}<CallError call={stream.readingOlder} testid="logs-older-failed" />{/if}
-    <div class="split beside">
-      <div class="lines">
+    <div class="split beside fill-height flex">
+      <div class="grow flex-column">
         {#if buffer.older > 0}
-          <div class="older sm dim" data-testid="logs-older">
+          <div class="older sm dim hstack" data-testid="logs-older">
             {w('older', { n: buffer.older })}
             {#if buffer.mayGrow && buffer.begin?.isEnd === false}
               <Button size="sm" disabled={stream?.readingOlder.isRunning} onclick={loadOlder}>
@@ -300,7 +300,7 @@ const nodeOptions = $derived([
             testid="log-lines"
           >
             {#snippet heads()}
-        <div class="cells head" role="row">
+        <div class="cells list-cells list-heads flex-none" role="row">
           <ColumnHead label={w('colTime')} />
           <ColumnHead label={w('colNode')} />
           <ColumnHead label={w('colLevel')} />
@@ -310,12 +310,12 @@ const nodeOptions = $derived([
             {#snippet row(index)}
               {@const line = buffer.shown[index]}
               {#if line}
-                <div class="cells line">
+                <div class="cells line list-cells">
                   <span role="gridcell" class="faint">
                     {line.atMs === null ? '' : formatClockMs(line.atMs)}
                   </span>
                   <span role="gridcell" class="ell">{line.node}</span>
-                  <span role="gridcell" class={['level', line.level]}>{line.level}</span>
+                  <span role="gridcell" class={['level faint', line.level]}>{line.level}</span>
                   <span role="gridcell" class="ell" translate="no">
                     <ExactText shown={displayText(line.message)} />
                     <span class="fields"
@@ -343,41 +343,14 @@ const nodeOptions = $derived([
     flex: 0 100 168px;
     min-width: 84px;
   }
-  .split {
-    display: flex;
-    flex: 1;
-    min-height: 0;
-  }
-  .lines {
-    display: flex;
-    flex-direction: column;
-    flex: 1;
-    min-width: 0;
-  }
   .older {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     flex: none;
     min-height: 32px;
     padding: 0 var(--gutter);
     border-bottom: 1px solid var(--line-1);
   }
   .cells {
-    display: grid;
     grid-template-columns: 92px minmax(48px, 72px) 44px minmax(0, 1fr);
-    align-items: center;
-    column-gap: var(--s-3);
-    height: 100%;
-    padding: 0 var(--gutter);
-  }
-  .head {
-    height: 26px;
-    flex: none;
-    border-bottom: 1px solid var(--line-1);
-  }
-  .level {
-    color: var(--fg-3);
   }
   .level.warn {
     color: var(--warn);

@@ -58,7 +58,7 @@ const OPEN: Record<Link, () => void> = {
     {#if canStart}
       <li>
         <SampleButton {cluster} variant="primary" />
-        <p class="sm dim">{w('sampleText')}</p>
+        <p class="sm dim mt-1">{w('sampleText')}</p>
       </li>
     {/if}
     {#each links as link (link)}
@@ -66,7 +66,7 @@ const OPEN: Record<Link, () => void> = {
         <button type="button" class="step strong" data-testid="first-{link}" onclick={OPEN[link]}>
           {w(link)}<Icon name="right" size={12} />
         </button>
-        <p class="sm dim">{w(`${link}Text`)}</p>
+        <p class="sm dim mt-1">{w(`${link}Text`)}</p>
       </li>
     {/each}
   </ul>
@@ -84,9 +84,6 @@ const OPEN: Record<Link, () => void> = {
     max-width: 1280px;
     gap: var(--s-3) var(--s-5);
     margin: var(--s-1) 0 0;
-  }
-  li p {
-    margin-top: var(--s-1);
   }
   .step {
     display: inline-flex;

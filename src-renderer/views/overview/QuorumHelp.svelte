@@ -49,10 +49,10 @@ const columns: Columns<(typeof works)[number]> = [
 <div class="help" data-testid="quorum-help">
   {#if help !== null}
     {@const { title, text, start, logs } = help}
-    <section aria-labelledby="back-title" class="pad">
+    <section aria-labelledby="back-title" class="inset">
       <div class="section-head"><h2 id="back-title">{title}</h2></div>
-      <p class="sm dim">{text}</p>
-      <div class="do">
+      <p class="sm dim text-break">{text}</p>
+      <div class="flex-row mt-2">
         <!-- The view's primary action already starts a single node. -->
         {#if start.length > 1}
           <Button
@@ -70,11 +70,11 @@ const columns: Columns<(typeof works)[number]> = [
   {/if}
   {#if isOutOfService(overview)}
     <section aria-labelledby="works-title">
-      <div class="section-head pad"><h2 id="works-title">{w('worksTitle')}</h2></div>
+      <div class="section-head inset"><h2 id="works-title">{w('worksTitle')}</h2></div>
       <Table label={w('worksTitle')} {columns} rows={works} head="none" />
       {#if cluster.health === 'noQuorum'}
-        <div class="clients vstack pad">
-          <p class="xs faint">{w('clientsTitle')}</p>
+        <div class="vstack gap-1 mt-2 inset">
+          <p class="xs faint text-break">{w('clientsTitle')}</p>
           <CodeLine code={CLIENT_ERROR} label={app.i18n.t('common.copy')} />
         </div>
       {/if}
@@ -91,25 +91,10 @@ const columns: Columns<(typeof works)[number]> = [
     padding: var(--s-3) 0 var(--s-4);
     border-bottom: 1px solid var(--line-1);
   }
-  .clients {
-    gap: var(--s-1);
-    margin-top: var(--s-2);
-  }
-  .pad {
-    padding: 0 var(--gutter);
-  }
   h2 {
     white-space: normal;
   }
-  p {
-    overflow-wrap: anywhere;
-  }
   .help:not(:has(section)) {
     display: none;
-  }
-  .do {
-    display: flex;
-    gap: var(--s-2);
-    margin-top: var(--s-2);
   }
 </style>

@@ -28,8 +28,8 @@ function endsIn(endsAtMs: number | null): string {
 }
 </script>
 
-<div class="part" data-testid="faults-active">
-  <div class="section-head">
+<div class="flex-column gap-2 inset-3" data-testid="faults-active">
+  <div class="section-head mb-0">
     <h2>{w('activeTitle')}</h2>
     <div class="acts">
       <Button
@@ -45,10 +45,10 @@ function endsIn(endsAtMs: number | null): string {
   {#if active.length === 0}
     <p class="sm faint">{w('activeNone')}</p>
   {:else}
-    <ul>
+    <ul class="flex-column">
       {#each active as fault (fault.id)}
         {@const text = activeText(fault, w)}
-        <li class="sm">
+        <li class="sm hstack">
           <span class="grow">{text}</span>
           <span class="faint nowrap">{endsIn(fault.endsAtMs)}</span>
           <Button
@@ -65,23 +65,7 @@ function endsIn(endsAtMs: number | null): string {
 </div>
 
 <style>
-  .part {
-    display: flex;
-    flex-direction: column;
-    gap: var(--s-2);
-    padding: var(--s-3) var(--gutter);
-  }
-  .section-head {
-    margin-bottom: 0;
-  }
-  ul {
-    display: flex;
-    flex-direction: column;
-  }
   li {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     min-height: 26px;
   }
 </style>

@@ -20,7 +20,7 @@ async function trigger(): Promise<void> {
 }
 </script>
 
-<div class="part">
+<div class="flex-column gap-3 border-bottom inset-3">
   <p class="sm dim">{w('note')}</p>
   <Select
     label={w('failure')}
@@ -56,13 +56,3 @@ async function trigger(): Promise<void> {
     onclick={() => void trigger()}>{w('trigger')}</Button>
   <CallError call={model.call} text={(error) => w('failed', { error })} />
 </div>
-
-<style>
-  .part {
-    display: flex;
-    flex-direction: column;
-    gap: var(--s-3);
-    padding: var(--s-3) var(--gutter);
-    border-bottom: 1px solid var(--line-1);
-  }
-</style>

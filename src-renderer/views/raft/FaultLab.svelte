@@ -95,7 +95,7 @@ async function inject(): Promise<void> {
       ]}
     />
   {/if}
-  <div class="content" id="lab-panel" role="tabpanel" aria-label={w('lab')}>
+  <div class="content flex-column" id="lab-panel" role="tabpanel" aria-label={w('lab')}>
     {#if !view.faultLab}
       <Notice>{w(runsEtcd ? 'labEtcd' : 'labNone')}</Notice>
     {:else if tab === 'clients'}
@@ -105,7 +105,7 @@ async function inject(): Promise<void> {
     {:else if tab === 'reads'}
       <ReadsPane model={reads} {refusal} />
     {:else}
-      <div class="part">
+      <div class="part flex-column gap-3 border-bottom inset-3">
         <p class="sm dim">{w('labNote')}</p>
         <div class="fields">
           <Select
@@ -169,17 +169,6 @@ async function inject(): Promise<void> {
 </Drawer>
 
 <style>
-  .content {
-    display: flex;
-    flex-direction: column;
-  }
-  .part {
-    display: flex;
-    flex-direction: column;
-    gap: var(--s-3);
-    padding: var(--s-3) var(--gutter);
-    border-bottom: 1px solid var(--line-1);
-  }
   .part:last-child {
     border-bottom: 0;
   }

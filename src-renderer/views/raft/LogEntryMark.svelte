@@ -6,15 +6,13 @@ import type { LogCell } from './log-grid.ts';
 const { state, term }: { state: LogCell['state']; term?: number | null } = $props();
 </script>
 
-<span class={['mark', state, { even: term != null && term % 2 === 0, sample: term === undefined }]} aria-hidden="true">
+<span class={['mark hstack', state, { even: term != null && term % 2 === 0, sample: term === undefined }]} aria-hidden="true">
   {term ?? ''}
   {#if state === 'conflicting'}<Icon name="close" size={term === undefined ? 10 : 12} />{/if}
 </span>
 
 <style>
   .mark {
-    display: flex;
-    align-items: center;
     justify-content: center;
     gap: 2px;
     height: 100%;

@@ -62,13 +62,13 @@ function navigate(event: KeyboardEvent): void {
   onkeydown={navigate}
 >
   <div class="ruler" bind:clientWidth={widthPx}></div>
-  <div class="line" role="row">
+  <div class="line subgrid-row items-center" role="row">
     <span role="columnheader"><span class="sr-only">{w('colNode')}</span></span>
     {#each grid.indexes as index}<span class="index" role="columnheader">{index}</span>{/each}
   </div>
   {#each grid.rows as { node, log, cells, gap, hasMore } (node)}
     {@const staleSinceMs = log?.staleSinceMs ?? null}
-    <div class="line" class:stale={staleSinceMs !== null} role="row" data-testid="log-{node}">
+    <div class="line subgrid-row items-center" class:stale={staleSinceMs !== null} role="row" data-testid="log-{node}">
       <span class="name med ell" role="rowheader" title={node}>{node}</span>
       {#each cells as cell}
         {@const { index, term, state } = cell}
@@ -85,17 +85,17 @@ function navigate(event: KeyboardEvent): void {
         ><LogEntryMark {state} {term} /></span>
       {/each}
       {#if log === null}
-        <span class="remark" role="gridcell">{w('unreported')}</span>
+        <span class="remark faint" role="gridcell">{w('unreported')}</span>
       {:else if gap !== null}
-        <span class="remark gap" role="gridcell">
+        <span class="remark gap faint" role="gridcell">
           <Icon name="left" size={12} />{w('gap', { index: String(log.lastIndex), n: gap })}
         </span>
       {:else if hasMore}
         {@const label = w('hasMore', { index: String(log.lastIndex) })}
-        <span class="more" role="gridcell" aria-label={label} title={label}><Icon name="right" size={12} /></span>
+        <span class="faint flex" role="gridcell" aria-label={label} title={label}><Icon name="right" size={12} /></span>
       {/if}
       {#if staleSinceMs !== null}
-        <span class="remark since t-warn" role="gridcell">{w('stale', { time: formatClock(staleSinceMs) })}</span>
+        <span class="remark t-warn xs" role="gridcell">{w('stale', { time: formatClock(staleSinceMs) })}</span>
       {/if}
     </div>
   {/each}
@@ -119,12 +119,6 @@ function navigate(event: KeyboardEvent): void {
     position: absolute;
     grid-column: 2 / -2;
     inset-inline: 0;
-  }
-  .line {
-    display: grid;
-    grid-template-columns: subgrid;
-    grid-column: 1 / -1;
-    align-items: center;
   }
   .index {
     color: var(--fg-3);
@@ -161,18 +155,8 @@ function navigate(event: KeyboardEvent): void {
     grid-column: 2 / -1;
     align-items: center;
     gap: var(--s-1);
-    color: var(--fg-3);
   }
   .cell + .gap {
     grid-column-start: 3;
-  }
-  .since {
-    color: var(--warn);
-    font-size: var(--text-xs);
-    line-height: var(--lh-xs);
-  }
-  .more {
-    display: flex;
-    color: var(--fg-3);
   }
 </style>

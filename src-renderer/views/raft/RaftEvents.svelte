@@ -38,8 +38,8 @@ const lines = $derived(
 );
 </script>
 
-<section aria-labelledby="raft-events-title">
-  <div class="section-head">
+<section class="flex-column" aria-labelledby="raft-events-title">
+  <div class="section-head inset">
     <h2 id="raft-events-title">{w('events')}</h2>
     <span class="note">{w('eventsNote')}</span>
   </div>
@@ -48,14 +48,9 @@ const lines = $derived(
 
 <style>
   section {
-    display: flex;
-    flex-direction: column;
     flex: 1;
     min-height: 160px;
     border-top: 1px solid var(--line-1);
     padding-top: var(--s-3);
-  }
-  .section-head {
-    padding: 0 var(--gutter);
   }
 </style>

@@ -55,7 +55,7 @@ function onkeydown({ key }: KeyboardEvent): void {
 </script>
 
 <section aria-labelledby="raft-log-title" data-testid="raft-log">
-  <div class="section-head">
+  <div class="section-head mb-1">
     <h2 id="raft-log-title">{w('title')}</h2>
     <span class="note ell" data-testid="log-note">{note}</span>
     <div class="acts">
@@ -88,8 +88,8 @@ function onkeydown({ key }: KeyboardEvent): void {
     {:else}
       {@const { node, index, entry } = selected}
       {@const [before, after] = actionText(selected, w)}
-      <b>{w('entry', { index: String(index), node })}</b>
-      {before}{#if entry?.key}<span class="key mono"><ExactText isKey shown={displayBytes(entry.key)} />{entry.isKeyCut ? '…' : ''}</span>{/if}{after}
+      <b class="strong">{w('entry', { index: String(index), node })}</b>
+      {before}{#if entry?.key}<span class="key mono text-break"><ExactText isKey shown={displayBytes(entry.key)} />{entry.isKeyCut ? '…' : ''}</span>{/if}{after}
       <span class="dim">{joinSentences(...holdersText(view, selected, w, (names) => listOf(names, raftText)))}</span>
     {/if}
   </p>
@@ -100,9 +100,6 @@ function onkeydown({ key }: KeyboardEvent): void {
     flex: none;
     padding: var(--s-3) var(--gutter) var(--s-2);
     border-bottom: 1px solid var(--line-1);
-  }
-  .section-head {
-    margin-bottom: var(--s-1);
   }
   .legend {
     display: inline-flex;
@@ -118,11 +115,5 @@ function onkeydown({ key }: KeyboardEvent): void {
     min-height: 36px;
     margin: var(--s-2) 0 0 52px;
     line-height: 18px;
-  }
-  b {
-    font-weight: var(--weight-strong);
-  }
-  .key {
-    overflow-wrap: anywhere;
   }
 </style>

@@ -45,9 +45,9 @@ const kinds = $derived(
 </script>
 
 <section aria-labelledby="raft-timeline" data-testid="raft-timeline">
-  <div class="section-head">
+  <div class="section-head mb-1">
     <h2 id="raft-timeline">{w('timeline')}</h2>
-    <span class="keys" aria-hidden="true">
+    <span class="keys grow" aria-hidden="true">
       {#each ROLES as role (role)}
         <span><RoleMark {role} size={11} label="" />{t(`role.${role}`)}</span>
       {/each}
@@ -83,15 +83,10 @@ const kinds = $derived(
     flex: none;
     padding: var(--s-3) var(--gutter) var(--s-2);
   }
-  .section-head {
-    margin-bottom: var(--s-1);
-  }
   .keys {
     display: flex;
-    flex: 1;
     flex-wrap: wrap;
     column-gap: var(--s-3);
-    min-width: 0;
     font-size: var(--text-xs);
     color: var(--fg-2);
   }

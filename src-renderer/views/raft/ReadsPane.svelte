@@ -51,7 +51,7 @@ const columns: Columns<Member> = $derived([
     <span class="faint">{w('asking')}</span>
   {:else if isResponse(read)}
     {@const isStale = read.modRevision < newest}
-    <span class="value">
+    <span class="value flex-row min-w-0 items-baseline">
       {#if read.value === null}
         <span class="faint">{w('noValue')}</span>
       {:else}
@@ -63,11 +63,11 @@ const columns: Columns<Member> = $derived([
       {w('atRevision', { revision: String(read.modRevision), ms: read.tookMs.toFixed(1) })}
     </span>
   {:else}
-    <span class="t-danger sm error" title={localize(read.error)}>{localize(read.error)}</span>
+    <span class="t-danger sm error line-clamp" title={localize(read.error)}>{localize(read.error)}</span>
   {/if}
 {/snippet}
 
-<div class="part">
+<div class="flex-column gap-3 inset-3">
   <p class="sm dim">{w('readsNote')}</p>
   <div class="line">
     <TextField
@@ -109,29 +109,12 @@ const columns: Columns<Member> = $derived([
 />
 
 <style>
-  .part {
-    display: flex;
-    flex-direction: column;
-    gap: var(--s-3);
-    padding: var(--s-3) var(--gutter);
-  }
   .line {
     display: flex;
     align-items: flex-end;
     gap: var(--s-2);
   }
-  .value {
-    display: flex;
-    gap: var(--s-2);
-    align-items: baseline;
-    min-width: 0;
-  }
   .error {
-    display: -webkit-box;
-    overflow: hidden;
     white-space: normal;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 2;
-    line-clamp: 2;
   }
 </style>

@@ -37,7 +37,7 @@ const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
 </script>
 
 {#if model.chosen === null}
-  <div class="part">
+  <div class="flex-column gap-2 inset-3">
     <p class="sm dim">{w('note')}</p>
     {#if reloaded !== undefined}
       <Notice testid="scenario-reloaded">{w('reloaded', { title: textOf(reloaded.title, language, {}) })}</Notice>
@@ -51,8 +51,8 @@ const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
   <ul class="list" data-testid="scenario-list">
     {#each list as scenario (scenario.id)}
       {@const title = textOf(scenario.title, language, {})}
-      <li data-testid="scenario-{scenario.id}">
-        <div class="head">
+      <li class="flex-column gap-1 border-top inset-3" data-testid="scenario-{scenario.id}">
+        <div class="hstack justify-between gap-3">
           <h3 class="med">{title}</h3>
           {#if 'experiment' in scenario}
             <Button size="sm" label={w('experimentLabel', { title })} onclick={() => app.navigate('store-comparison', scenario.experiment)}>{w('experiment')}</Button>
@@ -71,8 +71,8 @@ const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
     {/each}
   </ul>
 {:else}
-  <div class="part">
-    <div class="head">
+  <div class="flex-column gap-2 inset-3">
+    <div class="hstack justify-between gap-3">
       <h3 class="strong">{textOf(model.chosen.title, language, {})}</h3>
       {#if model.isPlaying}
         <Button size="sm" testid="scenario-stop" onclick={() => void model.stop()}>{w('stop')}</Button>
@@ -104,25 +104,6 @@ const keepVisible = (isNow: boolean) => (element: HTMLElement) => {
 {/if}
 
 <style>
-  .part {
-    display: flex;
-    flex-direction: column;
-    gap: var(--s-2);
-    padding: var(--s-3) var(--gutter);
-  }
-  .head {
-    display: flex;
-    align-items: center;
-    justify-content: space-between;
-    gap: var(--s-3);
-  }
-  .list li {
-    display: flex;
-    flex-direction: column;
-    gap: var(--s-1);
-    padding: var(--s-3) var(--gutter);
-    border-top: 1px solid var(--line-1);
-  }
   p {
     line-height: 18px;
   }

@@ -151,7 +151,7 @@ async function heal(): Promise<void> {
   {#if isStatusOnly}
     <Notice testid="raft-status-only">{joinSentences(w('statusOnly'), hasMetrics ? '' : w('noMetrics'))}</Notice>
   {/if}
-  <div class="body">
+  <div class="body fill-height flex">
     <div class="main" {@attach scroll.attach}>
       {#if view === null}
         {#if model.problem === null}
@@ -182,11 +182,6 @@ async function heal(): Promise<void> {
 </div>
 
 <style>
-  .body {
-    display: flex;
-    flex: 1;
-    min-height: 0;
-  }
   .main {
     display: flex;
     flex-direction: column;

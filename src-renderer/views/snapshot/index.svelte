@@ -40,12 +40,12 @@ const info = $derived(cluster.snapshot);
         {/snippet}
       </Notice>
     {/if}
-    <div class="body" {@attach scroll.attach}>
+    <div class="body fill-scroll" {@attach scroll.attach}>
       {#if info.keptRequests !== undefined}
         <section aria-labelledby="snapshot-test">
           <h2 id="snapshot-test">{w('test')}</h2>
           <p class="dim">{w('testText')}</p>
-          <div class="ways">
+          <div class="flex-row flex-wrap mt-3">
             <Button variant="primary" testid="snapshot-requests" onclick={() => app.navigate('clients')}>
               {w('requests')}
             </Button>
@@ -56,7 +56,7 @@ const info = $derived(cluster.snapshot);
         <section aria-labelledby="snapshot-recover">
           <h2 id="snapshot-recover">{w('recover')}</h2>
           <p class="dim">{w('recoverText')}</p>
-          <div class="ways">
+          <div class="flex-row flex-wrap mt-3">
             <Button variant="primary" testid="snapshot-gone" onclick={() => app.navigate('compare', {})}>
               {w('gone')}
             </Button>
@@ -130,9 +130,6 @@ const info = $derived(cluster.snapshot);
 
 <style>
   .body {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
     padding: 0 var(--gutter) var(--s-6);
   }
   section {
@@ -145,12 +142,6 @@ const info = $derived(cluster.snapshot);
   h2 {
     margin-bottom: var(--s-2);
     font-weight: var(--weight-strong);
-  }
-  .ways {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--s-2);
-    margin-top: var(--s-3);
   }
   .kv {
     grid-template-columns: 112px minmax(0, 1fr);

@@ -89,7 +89,7 @@ async function submit(): Promise<void> {
   </div>
   {#if nameError !== null}<p class="sm t-danger" role="alert" data-testid="restore-name-problem">{nameError}</p>{/if}
   {#if form.call.error !== null && !form.needsConsent}
-    <div class="problem" {@attach form.call.shown}>
+    <div class="contents" {@attach form.call.shown}>
       <SnapshotProblem error={form.call.error} text={form.call.errorText} testid="restore-error" onchoose={(entry) => form.choose(entry)} />
     </div>
   {/if}
@@ -117,9 +117,6 @@ async function submit(): Promise<void> {
 </FormDialog>
 
 <style>
-  .problem {
-    display: contents;
-  }
   .row {
     display: flex;
     align-items: end;

@@ -90,7 +90,7 @@ function buttonsOf({ action, command }: Step): StepButton[] {
 </script>
 
 {#if steps.length > 0 && own.some(({ severity }) => severity === 'critical')}
-  <div class="urgent"><PlanSection {client} {steps} {cluster} deployment={diagnosis.deployment} {buttonsOf} /></div>
+  <div class="border-bottom"><PlanSection {client} {steps} {cluster} deployment={diagnosis.deployment} {buttonsOf} /></div>
 {:else if steps.length > 0 && own.length > 0}
   <!-- While requests succeed, the figures come first. -->
   <Fold name="storage.plan" title={plan('title')} note={plan('count', { n: planItems(steps).length })} testid="storage-plan">
@@ -99,9 +99,6 @@ function buttonsOf({ action, command }: Step): StepButton[] {
 {/if}
 
 <style>
-  .urgent {
-    border-bottom: 1px solid var(--line-1);
-  }
   .folded {
     max-width: 920px;
     padding: 0 var(--gutter) var(--s-3);

@@ -73,9 +73,9 @@ const cleaned = $derived.by(() => {
     <div class="across">
       <p>{experiment.about[language]}{isAlone ? ` ${w('ui.aloneNote')}` : ''}</p>
       {#if cluster === null && !isAlone}
-        <p class="acts faint" data-testid="experiment-none">{w('ui.needsLocal')}</p>
+        <p class="acts faint flex-row mt-2" data-testid="experiment-none">{w('ui.needsLocal')}</p>
       {:else}
-        <div class="acts">
+        <div class="acts flex-row mt-2">
           {#if isRunning}
             <Button icon="close" testid="experiment-stop" onclick={() => run?.stop()}>{w('ui.stop')}</Button>
           {:else}
@@ -123,7 +123,7 @@ const cleaned = $derived.by(() => {
       <div role="status">
         {#if run.verdict}
           <p
-            class={['verdict', run.verdict.held ? 't-ok' : 't-danger']}
+            class={['med', run.verdict.held ? 't-ok' : 't-danger']}
             data-testid="experiment-verdict"
             data-held={run.verdict.held}
           >
@@ -158,11 +158,6 @@ const cleaned = $derived.by(() => {
 </section>
 
 <style>
-  .acts {
-    display: flex;
-    gap: var(--s-2);
-    margin-top: var(--s-2);
-  }
   .run {
     margin-top: var(--s-3);
     padding: var(--s-3) var(--gutter);
@@ -184,8 +179,5 @@ const cleaned = $derived.by(() => {
   }
   .checks {
     margin-bottom: var(--s-2);
-  }
-  .verdict {
-    font-weight: var(--weight-medium);
   }
 </style>

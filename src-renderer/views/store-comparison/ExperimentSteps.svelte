@@ -28,14 +28,14 @@ function time(atMs: number): string {
       {:else if step.kind === 'event'}
         <div class="what mono">
           <span class="who">{actor(step.who)}</span>
-          <p class="back"><span class="sr-only">{w('ui.event')}: </span>← {step.text}</p>
+          <p class="dim"><span class="sr-only">{w('ui.event')}: </span>← {step.text}</p>
         </div>
       {:else}
         <div class="what mono">
           <span class="who">{actor(step.who)}</span>
           <p><span class="sr-only">{w('ui.sent')}: </span>→ {step.method} {step.request}</p>
           {#if step.answer}
-            <p class={['back', !step.answer.ok && 't-danger']} data-testid="experiment-answer">
+            <p class={step.answer.ok ? 'dim' : 't-danger'} data-testid="experiment-answer">
               <span class="sr-only">{w(step.answer.ok ? 'ui.answered' : 'ui.refused')}: </span>←
               {step.answer.ok ? '' : '✕ '}{step.answer.response}
             </p>
@@ -78,11 +78,5 @@ function time(atMs: number): string {
     grid-row: 1;
     color: var(--fg-2);
     font-family: var(--font-ui);
-  }
-  .back {
-    color: var(--fg-2);
-  }
-  .back.t-danger {
-    color: var(--danger);
   }
 </style>

@@ -121,7 +121,7 @@ async function focusOnButton(): Promise<void> {
           <dd>{w('ui.changeTo', { n: questions.indexOf(question) + 1, option: w(`option.${option}`), pick: w(`pick.${pick}`) })}</dd>
         {/if}
       </dl>
-      <div class="copy">
+      <div class="mt-3">
         <CopyButton text={markdown} label={w('ui.copy')} withLabel variant="default" testid="fit-copy" />
       </div>
     {/if}
@@ -199,9 +199,6 @@ async function focusOnButton(): Promise<void> {
   }
   .why {
     color: var(--accent);
-  }
-  .copy {
-    margin-top: var(--s-3);
   }
   .pick {
     font-size: var(--text-lg);

@@ -48,16 +48,16 @@ const columns: Columns<Test> = $derived([
   <button type="button" class="link" title={test.method[language]} onclick={() => onrow(test.key)}>{test.title[language]}</button>
 {/snippet}
 
-<div class="page" {@attach scroll.attach} data-testid="stores-fit">
+<div class="page fill-scroll" {@attach scroll.attach} data-testid="stores-fit">
   <dl class="short" data-testid="stores-short">
     {#each SYSTEMS as system (system)}
-      <dt>{SYSTEM_NAMES[system]}</dt>
-      <dd>{fitText(`short.${system}`)}</dd>
+      <dt class="strong">{SYSTEM_NAMES[system]}</dt>
+      <dd class="dim">{fitText(`short.${system}`)}</dd>
     {/each}
   </dl>
   <FitHelper bind:answers {onrow} {markdown} />
   {#if tests[0] !== undefined}
-    <h2>{w('tested')}</h2>
+    <h2 class="strong">{w('tested')}</h2>
     <Table label={w('tested')} {columns} rows={tests} testid="stores-tested" />
   {/if}
 </div>
@@ -66,10 +66,7 @@ const columns: Columns<Test> = $derived([
   /* The right padding limits the line length in a wide window. */
   .page {
     position: relative;
-    flex: 1;
-    min-height: 0;
     padding: 0 max(0px, 100% - 1280px) var(--s-6) 0;
-    overflow: auto;
   }
   .short {
     display: grid;
@@ -78,14 +75,7 @@ const columns: Columns<Test> = $derived([
     padding: var(--s-3) var(--gutter);
     border-bottom: 1px solid var(--line-1);
   }
-  dt,
-  h2 {
-    font-weight: var(--weight-strong);
-  }
   h2 {
     padding: var(--s-4) var(--gutter) 0;
-  }
-  dd {
-    color: var(--fg-2);
   }
 </style>

@@ -123,7 +123,7 @@ function onRowKey(event: KeyboardEvent, key: string): void {
       {#each rows as entry (entry.key)}
         {@const { key, topic, row } = entry}
         {@const isOpen = key === model.openKey}
-        <div class={['entry', { isOpen }]} role="rowgroup">
+        <div class={['entry border-bottom', { isOpen }]} role="rowgroup">
           <div class="line verdicts" role="row" data-testid="note-{topic.id}-{row.id}">
             <div class="label" role="rowheader">
               <button
@@ -197,9 +197,6 @@ function onRowKey(event: KeyboardEvent, key: string): void {
     padding-block: var(--s-1);
     border-bottom: 1px solid var(--line-1);
     background: var(--bg-1);
-  }
-  .entry {
-    border-bottom: 1px solid var(--line-1);
   }
   .verdicts {
     position: relative;

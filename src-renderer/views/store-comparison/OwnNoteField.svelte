@@ -28,7 +28,7 @@ export function focus(): void {
 }
 </script>
 
-<div class="own">
+<div class="flex-row items-baseline gap-3">
   <textarea
     bind:this={area}
     rows="1"
@@ -47,11 +47,6 @@ export function focus(): void {
 </div>
 
 <style>
-  .own {
-    display: flex;
-    align-items: baseline;
-    gap: var(--s-3);
-  }
   textarea {
     flex: none;
     width: 66%;

@@ -53,7 +53,7 @@ export function run(): void {
         <p>{claim[language]}</p>
         <ul aria-label="{w('sources')}: {SYSTEM_NAMES[system]}">
           {#each claim.sources as source (`${source.url}#${source.section}`)}
-            <li class="faint">
+            <li class="faint mt-1">
               <a
                 href={source.url}
                 target="_blank"
@@ -122,8 +122,5 @@ export function run(): void {
   }
   .cell {
     padding-left: var(--mark);
-  }
-  li {
-    margin-top: var(--s-1);
   }
 </style>

@@ -28,8 +28,8 @@ const others = $derived(table.users.length - matches.length);
   {#if typed !== ''}
     <ul aria-live="polite" data-testid="who-answers">
       {#each matches as { user, right, by } (user)}
-        <li>
-          <b>{user}</b>
+        <li class="subgrid-row">
+          <b class="med">{user}</b>
           <span>{w(`may_${right}`)}</span>
           <span class="faint">
             {#if by !== null}
@@ -44,9 +44,9 @@ const others = $derived(table.users.length - matches.length);
       {/each}
     </ul>
     {#if matches.length === 0}
-      <p class="sm faint">{w('whoNone')}</p>
+      <p class="sm faint mt-2">{w('whoNone')}</p>
     {:else if others > 0}
-      <p class="sm faint">{w('whoNobody', { n: others })}</p>
+      <p class="sm faint mt-2">{w('whoNobody', { n: others })}</p>
     {/if}
   {/if}
 </section>
@@ -69,17 +69,8 @@ const others = $derived(table.users.length - matches.length);
     font-size: var(--text-sm);
   }
   li {
-    display: grid;
-    grid-template-columns: subgrid;
-    grid-column: 1 / -1;
     padding: 5px 0;
     border-bottom: 1px solid var(--line-1);
     overflow-wrap: anywhere;
-  }
-  b {
-    font-weight: var(--weight-medium);
-  }
-  p {
-    margin-top: var(--s-2);
   }
 </style>

@@ -32,7 +32,7 @@ const legend = $derived(LEGEND.filter((cover) => shown.some((folder) => folder.c
 <figure aria-label={w('mapLabel', { name })} data-testid="key-space">
   <ol>
     {#each shown as { prefix, keys, cover }, index (index)}
-      <li>
+      <li class="grow">
         <span class={['fill', cover]} title={w(`map_${cover}`)}></span>
         <span class="mono ell">{displayShort(prefix, NAME_CHARS)}</span>
         <span class="xs faint">{keys === null ? '' : w('mapKeys', { n: keys })}</span>
@@ -44,7 +44,7 @@ const legend = $derived(LEGEND.filter((cover) => shown.some((folder) => folder.c
     {#each legend as cover (cover)}
       <span><i class={['fill', cover]}></i>{w(`map_${cover}`)}</span>
     {/each}
-    <span class="note">{w(map.isTruncated ? 'mapNoteCut' : 'mapNote')}</span>
+    <span class="note ml-auto">{w(map.isTruncated ? 'mapNoteCut' : 'mapNote')}</span>
   </figcaption>
 </figure>
 
@@ -58,8 +58,6 @@ const legend = $derived(LEGEND.filter((cover) => shown.some((folder) => folder.c
   }
   li {
     display: grid;
-    flex: 1;
-    min-width: 0;
   }
   .fill {
     background: var(--bg-3);
@@ -106,8 +104,5 @@ const legend = $derived(LEGEND.filter((cover) => shown.some((folder) => folder.c
     width: 10px;
     height: 10px;
     margin: 0 6px 0 0;
-  }
-  .note {
-    margin-left: auto;
   }
 </style>

@@ -43,7 +43,7 @@ async function submit(event: SubmitEvent): Promise<void> {
 }
 </script>
 
-<form onsubmit={submit} data-testid="login">
+<form class="vstack gap-3" onsubmit={submit} data-testid="login">
   <TextField
     bind:value={name}
     label={w('name')}
@@ -63,19 +63,8 @@ async function submit(event: SubmitEvent): Promise<void> {
     />
   </div>
   {#if call.error !== null}<p class="t-danger" role="alert" {@attach call.shown}>{call.errorText}</p>{/if}
-  <div class="acts">
+  <div class="flex-row">
     <Button type="submit" variant="primary" busy={call.isRunning} busyLabel={w('logIn')}>{w('logIn')}</Button>
     {#if onclose}<Button kbd="Esc" onclick={onclose}>{t('common.cancel')}</Button>{/if}
   </div>
 </form>
-
-<style>
-  form {
-    display: grid;
-    gap: var(--s-3);
-  }
-  .acts {
-    display: flex;
-    gap: var(--s-2);
-  }
-</style>

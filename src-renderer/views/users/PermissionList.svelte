@@ -19,10 +19,10 @@ const w = useMessages(usersMessages);
   {#each granted as { permission, role }, index (index)}
     <!-- etcd lists the root role as an open-ended range that starts at the empty key. -->
     {@const rangeKind = permission.key.length === 0 && rangeKindOf(permission) === 'from' ? 'all' : rangeKindOf(permission)}
-    <li>
+    <li class="subgrid-row">
       <span class={['mark', permission.right]} aria-hidden="true"></span>
       <span class="nowrap">{w(`right_${permission.right}`)}</span>
-      <span class="keys">
+      <span class="text-break">
         {w(`rangeKind_${rangeKind}`)}
         {#if rangeKind !== 'all'}
           <span class="mono"><ExactText shown={displayBytes(permission.key)} /></span>
@@ -34,7 +34,7 @@ const w = useMessages(usersMessages);
       <span class="faint">{withRole ? w('ofRole', { name: role }) : ''}</span>
     </li>
   {:else}
-    <li class="faint">{w('mayNothing')}</li>
+    <li class="faint subgrid-row">{w('mayNothing')}</li>
   {/each}
 </ul>
 
@@ -46,9 +46,6 @@ const w = useMessages(usersMessages);
     font-size: var(--text-sm);
   }
   li {
-    display: grid;
-    grid-template-columns: subgrid;
-    grid-column: 1 / -1;
     align-items: center;
     min-height: 28px;
     padding: 4px 0;
@@ -67,8 +64,5 @@ const w = useMessages(usersMessages);
   }
   .read {
     background: repeating-linear-gradient(-45deg, var(--plot-1) 0 1px, transparent 1px 4px);
-  }
-  .keys {
-    overflow-wrap: anywhere;
   }
 </style>

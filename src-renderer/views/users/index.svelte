@@ -240,7 +240,7 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
   {:else if chosen === null}
     <EmptyState title={w('noUsers')} text={w('noUsersText')} testid="users-empty" />
   {:else}
-    <div class="panes">
+    <div class="panes fill-height">
       <nav {@attach listScroll.attach} aria-label={w('title')}>
         {#each ['user', 'role'] as const as kind (kind)}
           <h2 class="xs faint">{w(kind === 'user' ? 'users' : 'roles')}</h2>
@@ -252,7 +252,7 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
               data-testid="{kind}-row"
               onclick={() => (selection = one)}
             >
-              <b class="ell">{one.name}</b>
+              <b class="ell med">{one.name}</b>
               <span class="xs faint ell">{about(one)}</span>
             </button>
           {/each}
@@ -361,8 +361,6 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
   .panes {
     display: grid;
     grid-template-columns: 204px minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
   }
   .panes > * {
     overflow: auto;
@@ -387,9 +385,6 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
   }
   nav button.on {
     background: var(--accent-soft);
-  }
-  b {
-    font-weight: var(--weight-medium);
   }
   /* The authentication status must not be truncated, so it gets its own line below the actions. */
   @container pane (max-width: 820px) {

@@ -90,7 +90,7 @@ function onkeydown(event: KeyboardEvent): void {
   />
   <HideBusiestButton sample={() => events.sample()} testid="watch-hide-busiest" {onhide} />
   <span class="count num sm faint ell" title={count} data-testid="watch-count">{count}</span>
-  <div class="hold sm" class:held={isHeld} data-testid={isHeld ? 'watch-held' : undefined}>
+  <div class="sm hstack gap-3 ml-auto" class:held={isHeld} data-testid={isHeld ? 'watch-held' : undefined}>
     <!-- A notice explains an interruption. -->
     <span class="t-{status.tone}" class:sr-only={session.isInterrupted} title={statusTitle} data-testid="watch-status">{status.text}</span>
     {#if session.isOpen || isHeld}
@@ -109,12 +109,6 @@ function onkeydown(event: KeyboardEvent): void {
     flex: 1 0 96px;
     padding-left: var(--s-1);
     text-align: left;
-  }
-  .hold {
-    display: flex;
-    align-items: center;
-    gap: var(--s-3);
-    margin-left: auto;
   }
   .t-plain {
     color: var(--fg-3);

@@ -156,7 +156,7 @@ function onkeydown(event: KeyboardEvent): void {
   <IconButton icon="close" label={t('common.close')} testid="watch-form-close" onclick={onclose} />
 </form>
 {#if problem !== null}
-  <p class="problem sm t-danger" role="alert" data-testid="watch-problem">{problem}</p>
+  <p class="sm t-danger flex-none border-bottom inset-1" role="alert" data-testid="watch-problem">{problem}</p>
 {/if}
 
 <style>
@@ -170,10 +170,5 @@ function onkeydown(event: KeyboardEvent): void {
   .key {
     flex: 1;
     min-width: 120px;
-  }
-  .problem {
-    flex: none;
-    padding: var(--s-1) var(--gutter);
-    border-bottom: 1px solid var(--line-1);
   }
 </style>

@@ -103,7 +103,7 @@ export function focusSearch(): void {
 
 <section
   bind:this={panel}
-  class="pane"
+  class="pane flex-column"
   class:open={session.selectedSeq !== null}
   tabindex="-1"
   aria-label={w('paneLabel', { target: name })}
@@ -133,7 +133,7 @@ export function focusSearch(): void {
         <EmptyState title={w('waitingTitle')} text={waiting} testid="watch-waiting">
           {#if isEveryKey(target) && !session.readableRanges}<SampleButton {cluster} />{/if}
           {#if example !== null}
-            <div class="example">
+            <div class="w-full">
               <p class="field-label">{w('waitingCommand')}</p>
               <CommandLine command={example} testid="watch-example" />
             </div>
@@ -155,8 +155,6 @@ export function focusSearch(): void {
 <style>
   .pane {
     container: stream-pane / size;
-    display: flex;
-    flex-direction: column;
     min-width: 0;
     min-height: 160px;
     overflow: hidden;
@@ -164,9 +162,6 @@ export function focusSearch(): void {
   /* Keeps an open event visible in a short window. */
   .pane.open {
     min-height: 360px;
-  }
-  .example {
-    width: 100%;
   }
   .readable {
     padding: var(--s-4) var(--gutter);

@@ -275,7 +275,7 @@ async function exportEvents(session: WatchSession): Promise<void> {
   {/if}
   {#if !isEmpty}
     <WatchTabs {board} />
-    <div class="shown">
+    <div class="shown fill-height">
       <!-- A keyed block, so that a pane that is being removed still refers to its own session. -->
       {#each active === null ? [] : [active] as session (session.id)}
         <WatchPane bind:this={pane} {session} {client} {cluster} {readable} onreplace={(target) => replace(session, target)} />
@@ -309,8 +309,6 @@ async function exportEvents(session: WatchSession): Promise<void> {
   .shown {
     display: grid;
     grid-auto-rows: minmax(auto, 1fr);
-    flex: 1;
-    min-height: 0;
     overflow-y: auto;
   }
 </style>

@@ -30,7 +30,7 @@ const after = $derived(values?.after ? { clusterId, key, value: values.after } :
     <ValueDiff {client} {before} {after} label={w('values')} hasCounts={false} testid="history-values" />
   </div>
 {:else if values !== undefined}
-  <p class="sm dim">{w('leaseOnly')}</p>
+  <p class="sm dim inset-2">{w('leaseOnly')}</p>
 {/if}
 
 <style>
@@ -38,8 +38,5 @@ const after = $derived(values?.after ? { clusterId, key, value: values.after } :
     display: flex;
     flex: 1;
     min-height: 96px;
-  }
-  p {
-    padding: var(--s-2) var(--gutter);
   }
 </style>

@@ -234,11 +234,11 @@ function revertItems(): MenuItem[] {
     {/if}
     {#if revision >= oldest}<MoreButton label={w('more')} items={menuItems} testid="history-more" />{/if}
   {/snippet}
-  <div class="entry">
+  <div class="entry flex-column h-full">
     {#if exact.error !== undefined && isInHistory}<Notice tone="warn">{w('inexact', { error: errorText(exact.error) })}</Notice>{/if}
-    <div class="parts">
+    <div class="parts fill-height flex border-top">
       {#if operation !== null || hasKeyList}
-        <div class="part" class:listing={hasKeyList}>
+        <div class="part grow flex-column" class:listing={hasKeyList}>
           {#if operation !== null}<OperationStatus model={model.operations} {operation} {refusal} />{/if}
           {#if hasKeyList}
             <div class="keys">
@@ -247,7 +247,7 @@ function revertItems(): MenuItem[] {
               </VirtualList>
             </div>
             {#if count > changes.length}
-              <div class="line sm dim">
+              <div class="line sm dim hstack flex-wrap inset-1">
                 {w('firstKeys', { n: changes.length })}
                 {#if isInHistory}<Button size="sm" variant="quiet" onclick={showAllKeys}>{w('allKeys')}</Button>{/if}
               </div>
@@ -256,10 +256,10 @@ function revertItems(): MenuItem[] {
         </div>
       {/if}
       {#if change !== undefined}
-        <div class="part">
+        <div class="part grow flex-column">
           {#if hasKeyList}
             <h3><KeyName shown={displayBytes(change.key)} wrap /></h3>
-            <div class="line">
+            <div class="line hstack flex-wrap inset-1">
               <ChangeActions {client} {cluster} {change} {operation} values={values.value} {isInHistory} hasExport={hasActions} size="sm" />
             </div>
           {/if}
@@ -277,22 +277,7 @@ function revertItems(): MenuItem[] {
 </Drawer>
 
 <style>
-  .entry {
-    display: flex;
-    flex-direction: column;
-    height: 100%;
-  }
-  .parts {
-    display: flex;
-    flex: 1;
-    min-height: 0;
-    border-top: 1px solid var(--line-1);
-  }
   .part {
-    display: flex;
-    flex: 1;
-    flex-direction: column;
-    min-width: 0;
     overflow: auto;
   }
   .listing {
@@ -316,13 +301,6 @@ function revertItems(): MenuItem[] {
   }
   h3 {
     padding: var(--s-2) var(--gutter) 0;
-  }
-  .line {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    gap: var(--s-2);
-    padding: var(--s-1) var(--gutter);
   }
   @container pane (max-width: 760px) {
     .entry,

@@ -58,7 +58,7 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
     {w('refused', { error: errorText(model.actionError) })}
   </Notice>
 {/if}
-<div class="body">
+<div class="body vstack inset-3">
   {#if isRunning || scanned < total}
     <div class="progress">
       <Meter value={scanned / total} label={w('progress')} tone="plain" />
@@ -102,7 +102,7 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
   {#if !isRunning && state !== 'unreadable'}
     <BulkOutcome {progress} {verb} writesPerKey={operation.writesPerKey} client={model.client} clusterId={model.clusterId} />
   {/if}
-  <footer>
+  <footer class="hstack gap-3">
     {#if operation.canResume}
       <Button size="sm" variant="primary" disabled={refusal !== null} title={refusal ?? undefined} testid="operation-resume" onclick={() => model.resume(id)}>{w('resume')}</Button>
     {/if}
@@ -116,11 +116,6 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
 </div>
 
 <style>
-  .body {
-    display: grid;
-    gap: var(--s-2);
-    padding: var(--s-3) var(--gutter);
-  }
   .body:not(:last-child) {
     border-bottom: 1px solid var(--line-1);
   }
@@ -132,10 +127,5 @@ $effect(() => (model.actionId === id ? model.shown() : undefined));
     max-height: 110px;
     overflow: auto;
     overflow-wrap: anywhere;
-  }
-  footer {
-    display: flex;
-    align-items: center;
-    gap: var(--s-3);
   }
 </style>

@@ -80,7 +80,7 @@ const tooltip = $derived(
   {#if otherKeys !== ''}
     <span class="ell others"><span class="faint">{w('and')}</span> <bdi class="mono" dir="ltr"><ExactText isKey shown={otherKeys} /></bdi></span>
   {:else if row.run?.key}
-    <span class="faint nowrap repeats"><ChangeCounts {row} />{w('repeatsLast')}</span>
+    <span class="faint nowrap flex-none"><ChangeCounts {row} />{w('repeatsLast')}</span>
   {/if}
   {#if state !== 'done'}
     <span class="med" class:t-warn={state === 'interrupted' || state === 'unreadable'}>{operationText(state)}</span>
@@ -92,7 +92,7 @@ const tooltip = $derived(
   {:else if entry?.summary}
     <ChangeSummary summary={entry.summary} isChanged={kind === 'changed'} />
   {/if}
-  {#if row.isMinimum && count === 1 && !row.run}<span class="faint nowrap minimum" title={w('atLeastWhy')}>{w('atLeastOne')}</span>{/if}
+  {#if row.isMinimum && count === 1 && !row.run}<span class="faint nowrap flex-none ml-auto" title={w('atLeastWhy')}>{w('atLeastOne')}</span>{/if}
   {#if deletion !== undefined}<DeletedLease {client} {clusterId} {deletion} {others} isShort />{/if}
 </span>
 <span role="gridcell" class="num faint revision">{revisionOf(row) === 0 ? '' : formatInteger(revisionOf(row))}</span>
@@ -119,18 +119,11 @@ const tooltip = $derived(
   .nested {
     padding-left: 20px;
   }
-  .minimum {
-    flex: none;
-    margin-left: auto;
-  }
   /* These names are not in the key's cell, where they would cut a long key. They take the space that the count leaves. */
   .others {
     flex: 1 1 0;
     min-width: 0;
     max-width: max-content;
-  }
-  .repeats {
-    flex: none;
   }
   .verb {
     flex: none;

@@ -187,7 +187,7 @@ function onrange(from: number, to: number): void {
 
 {#if rows.length > 0}
   <div
-    class="place"
+    class="place flex-column fill-height"
     class:selecting={!selection.isEmpty}
     style:--time-width="{(hasDates ? 8.5 : 3.5) + (hasBounds ? 1.125 : 0)}rem"
     style:--key-width="{keyPx}px"
@@ -219,7 +219,7 @@ function onrange(from: number, to: number): void {
       testid="history-entries"
     >
       {#snippet heads()}
-        <div class="cells heads" role="row">
+        <div class="cells heads list-cells list-heads" role="row">
           <div class="select" role="columnheader"><span class="sr-only">{w('select')}</span></div>
           <div class="time"><ColumnHead label={w('time')} /></div>
           <div class="kind"><ColumnHead label={w('event')} /></div>
@@ -232,7 +232,7 @@ function onrange(from: number, to: number): void {
         {@const shown = rows[index]}
         {@const label = labels[index]}
         {#if shown !== undefined && label !== undefined}
-          <div class="cells" data-testid="history-entry" data-state={shown.operation?.state}>
+          <div class="cells list-cells" data-testid="history-entry" data-state={shown.operation?.state}>
             <span role="gridcell" class="select">
               {#if isSelectable(shown, folded)}
                 {@const state = selection.stateOf(shown)}
@@ -249,19 +249,8 @@ function onrange(from: number, to: number): void {
 <HideMenu offers={menu?.offers ?? null} anchor={menu?.anchor} {onhide} onclose={() => (menu = null)} />
 
 <style>
-  .place {
-    display: flex;
-    flex: 1;
-    flex-direction: column;
-    min-height: 0;
-  }
   .cells {
-    display: grid;
     grid-template-columns: var(--time-width) 3.25rem minmax(0, var(--key-width)) minmax(var(--change-width), 1fr) var(--revision-width);
-    align-items: center;
-    gap: var(--s-3);
-    height: 100%;
-    padding: 0 var(--gutter);
     white-space: nowrap;
   }
   .cells > .select {
@@ -279,10 +268,6 @@ function onrange(from: number, to: number): void {
   .cells:hover > .select,
   .place :global(:focus-visible .active .select) {
     opacity: 1;
-  }
-  .heads {
-    height: 26px;
-    border-bottom: 1px solid var(--line-1);
   }
   .heads > div {
     display: grid;

@@ -52,7 +52,7 @@ const others = new Latest(() => {
       <ul class="sm">
         {#each neighbours as { side, change, count } (side)}
           {@const name = displayBytes(change.key)}
-          <li data-side={side}>
+          <li class="contents" data-side={side}>
             <span class="dim">{w(`neighbour_${side}`)}</span>
             <span><ChangeKind kind={change.kind} /></span>
             <span title={name}><KeyName shown={name} /></span>
@@ -72,8 +72,5 @@ const others = new Latest(() => {
     gap: 2px var(--s-3);
     margin-top: var(--s-1);
     white-space: nowrap;
-  }
-  li {
-    display: contents;
   }
 </style>

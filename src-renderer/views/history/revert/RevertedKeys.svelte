@@ -108,7 +108,7 @@ async function read(from: number, to: number): Promise<void> {
         {:else}
           <span role="gridcell" title={name}><KeyName shown={name} above={nameAt(index - 1)} below={nameAt(index + 1)} /></span>
           {#if one.summary !== null}
-            <span role="gridcell" class="change">
+            <span role="gridcell" class="change flex-row min-w-0 justify-between">
               {#if one.ifOverwritten === 'delete'}
                 <span class="ell t-danger">{w('overwriteDeletes')}</span>
               {:else}
@@ -117,7 +117,7 @@ async function read(from: number, to: number): Promise<void> {
               {#if one.losesLease}<span class="t-warn nowrap">{w('neverExpires')}</span>{/if}
             </span>
             {#if one.ifOverwritten && !run.isOver}
-              <span role="gridcell" class="change">
+              <span role="gridcell" class="change flex-row min-w-0 justify-between">
                 <KeepOrOverwrite {name} overwrites={run.overwrites(one)} onchange={(isOn) => run.choose(one, isOn)} />
               </span>
             {:else if one.ifOverwritten && !run.overwrites(one)}
@@ -150,12 +150,6 @@ async function read(from: number, to: number): Promise<void> {
   }
   .value {
     height: 140px;
-  }
-  .change {
-    display: flex;
-    justify-content: space-between;
-    gap: var(--s-2);
-    min-width: 0;
   }
   .row {
     display: grid;

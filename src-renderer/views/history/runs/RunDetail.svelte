@@ -84,7 +84,7 @@ function choose(): void {
     {#if selection.isEmpty}<SelectionActions {folded} {cluster} rows={row.members ?? []} {isReading} {onrevert} />{/if}
     {#if !run.key && compactedAt < revisionOf(row)}<MoreButton label={w('more')} items={menuItems} testid="history-more" />{/if}
   {/snippet}
-  <div class="run">
+  <div class="flex-column h-full">
     {#if isCut}
       <Notice tone="warn" testid="history-run-cut">
         {w('runCut', { revision: compactedAt })}
@@ -96,25 +96,10 @@ function choose(): void {
     {#if completed.error !== undefined}
       <ReadFailure text={w('runFailed', { error: errorText(completed.error) })} onretry={() => attempts++} />
     {:else if key === undefined}
-      <p class="sm dim" role="status">{w('runReading')}</p>
+      <p class="sm dim flex-row items-baseline border-top inset-2" role="status">{w('runReading')}</p>
     {:else if revision > compactedAt}
-      <p data-testid="history-run-first"><span class="dim nowrap">{w(run.key ? 'runLast' : 'runFirst')}</span><KeyName shown={displayBytes(key)} /></p>
+      <p class="flex-row items-baseline border-top inset-2" data-testid="history-run-first"><span class="dim nowrap">{w(run.key ? 'runLast' : 'runFirst')}</span><KeyName shown={displayBytes(key)} /></p>
       <ChangeValues {client} {clusterId} {key} values={values.value} error={values.error} />
     {/if}
   </div>
 </Drawer>
-
-<style>
-  .run {
-    display: flex;
-    flex-direction: column;
-    height: 100%;
-  }
-  p {
-    display: flex;
-    align-items: baseline;
-    gap: var(--s-2);
-    padding: var(--s-2) var(--gutter);
-    border-top: 1px solid var(--line-1);
-  }
-</style>

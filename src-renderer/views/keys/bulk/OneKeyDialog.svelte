@@ -103,7 +103,7 @@ function submit(event?: SubmitEvent): void {
 </script>
 
 <WriteDialog places={isOver ? [] : change.places} open title={w(`title_${kind}`)} testid="one-key-dialog" {onclose}>
-  <form onsubmit={submit} data-phase={change.phase} data-testid="one-key-form" {@attach change.shown}>
+  <form class="vstack gap-3" onsubmit={submit} data-phase={change.phase} data-testid="one-key-form" {@attach change.shown}>
     <div data-testid="one-key-subject"><KeyName shown={displayBytes(change.key)} wrap /></div>
     {#if !isOver}
       {@render warning?.()}
@@ -180,10 +180,3 @@ function submit(event?: SubmitEvent): void {
     {/if}
   {/snippet}
 </WriteDialog>
-
-<style>
-  form {
-    display: grid;
-    gap: var(--s-3);
-  }
-</style>

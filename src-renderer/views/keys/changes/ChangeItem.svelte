@@ -156,10 +156,10 @@ function confirm(isOn: boolean): void {
 }
 </script>
 
-<li data-testid="change-item" data-state={status}>
-  <div class="line">
+<li class="flex-column" data-testid="change-item" data-state={status}>
+  <div class="line hstack">
     <Badge tone={TONES[kind]}>{w(`kind_${kind}`)}</Badge>
-    <h3 class="mono grow"><KeyName shown={name} wrap /></h3>
+    <h3 class="mono grow text-break"><KeyName shown={name} wrap /></h3>
     {#if draft.mayBeSaved}<span class="t-warn">{w('mayBeSaved')}</span>{/if}
     {#if proposal?.isChanged === false}<span class="dim" data-testid="change-merges">{w('hasEdit')}</span>
     {:else if proposal !== null && !isDoubtful}<span class="dim" data-testid="change-merges">{w('noOverlap')}</span>{/if}
@@ -183,7 +183,7 @@ function confirm(isOn: boolean): void {
     <p class="t-danger">{writeText('notAllowed', { user: access.user?.name ?? '' })}</p>
   {/if}
   {#if conflict !== null}
-    <div class="line">
+    <div class="line hstack">
       <p class="t-warn grow">
         {#if conflict.theirs === null}{w('removed')}
         {:else if held !== null}{w('notMerged')}
@@ -247,19 +247,9 @@ function confirm(isOn: boolean): void {
 
 <style>
   li {
-    display: flex;
-    flex-direction: column;
     gap: var(--s-1);
     padding-block: var(--s-1) var(--s-3);
     font-size: var(--text-sm);
-  }
-  .line {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-  }
-  h3 {
-    overflow-wrap: anywhere;
   }
   h4 {
     margin: var(--s-1) 0 0;

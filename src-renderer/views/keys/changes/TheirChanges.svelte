@@ -64,7 +64,7 @@ function centreNearest(list: HTMLElement): void {
 }
 </script>
 
-<div class="head">
+<div class="head hstack">
   <h4 class="med">{title}</h4>
   <span class="faint grow ell" data-testid="their-outdated">{isOutdated ? w('theirAgain') : ''}</span>
   {#if held.baseText !== held.text}
@@ -76,14 +76,14 @@ function centreNearest(list: HTMLElement): void {
 {#if isComplete && isMasked}
   <p class="dim">{valueText('maskedCredential')}</p>
 {:else if isComplete}
-  <div class="complete"><AlignedDiff {diff} label={title} testid="their-diff" /></div>
+  <div class="complete flex-column"><AlignedDiff {diff} label={title} testid="their-diff" /></div>
 {:else if changes.length > 0}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls takes the focus for its keys) -->
   <div class="fields mono" class:has-lines={hasLines} role="region" tabindex="0" aria-label={title} data-testid="their-fields" {@attach centreNearest}>
     {#if first > 0}<p class="note more faint">{t('common.moreRows', { n: first })}</p>{/if}
     {#each changes.slice(first, first + MAX_FIELDS) as { name, maskedName, line, from, to, isMoved }, i (i)}
       {@const isSecret = isMasked && maskedName !== null}
-      <div class="field" data-testid="their-field">
+      <div class="contents" data-testid="their-field">
         <span class="line faint">{hasLines ? line : ''}</span>
         <span class:name={hasNames}>{hasNames ? displayText(isSecret ? maskedName : name) : ''}</span>
         <span class="values">
@@ -108,9 +108,6 @@ function centreNearest(list: HTMLElement): void {
 
 <style>
   .head {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     min-height: var(--h-control-sm);
   }
   .fields,
@@ -129,9 +126,6 @@ function centreNearest(list: HTMLElement): void {
   }
   .fields:focus-visible {
     outline-offset: -2px;
-  }
-  .field {
-    display: contents;
   }
   .has-lines .line {
     width: 70px;
@@ -155,8 +149,6 @@ function centreNearest(list: HTMLElement): void {
     grid-column: 1 / -1;
   }
   .complete {
-    display: flex;
-    flex-direction: column;
     max-height: 240px;
   }
 </style>

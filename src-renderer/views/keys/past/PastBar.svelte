@@ -46,9 +46,9 @@ onMount(() => field?.select());
 onDestroy(() => model.dispose());
 </script>
 
-<div class="past" role="group" aria-label={w('title')} data-testid="past-bar">
-  <label class="field">
-    <span class="med title"><Icon name="history" size={15} /> {w('title')}</span>
+<div class="past hstack" role="group" aria-label={w('title')} data-testid="past-bar">
+  <label class="field hstack">
+    <span class="med title hstack t-warn"><Icon name="history" size={15} /> {w('title')}</span>
     <input
       bind:this={field}
       class="mono"
@@ -78,7 +78,7 @@ onDestroy(() => model.dispose());
     data-testid="past-slider"
     oninput={(event) => model.selectRevision(event.currentTarget.valueAsNumber, DRAG_MS)}
   />
-  <span class="sm when ell" data-testid="past-when">
+  <span class="sm ell tabular min-w-0" data-testid="past-when">
     {when === null
       ? w('range', { oldest: formatInteger(model.oldest), newest: formatInteger(model.newest) })
       : w('at', { when: formatDateTime(when) })}
@@ -121,8 +121,6 @@ onDestroy(() => model.dispose());
 
 <style>
   .past {
-    display: flex;
-    align-items: center;
     gap: var(--s-3);
     flex: none;
     min-height: 38px;
@@ -134,12 +132,7 @@ onDestroy(() => model.dispose());
   }
   .title,
   .field {
-    display: flex;
-    align-items: center;
     gap: 6px;
-  }
-  .title {
-    color: var(--warn);
   }
   .field input {
     width: 104px;
@@ -154,10 +147,6 @@ onDestroy(() => model.dispose());
     flex: 1;
     min-width: 80px;
     accent-color: var(--warn);
-  }
-  .when {
-    min-width: 0;
-    font-variant-numeric: tabular-nums;
   }
   @container pane (max-width: 860px) {
     .past {

@@ -97,7 +97,7 @@ async function run(over: 'first' | 'newest'): Promise<void> {
     {:else if lease !== null && lease !== newest?.lease}
       <p data-testid="past-lease-back">{w('leaseBack')}</p>
     {/if}
-    <div class="diff" class:short={version.hasChanged}>
+    <div class="diff framed" class:short={version.hasChanged}>
       <ValueDiff {client} {before} {after} label={w('restoreDiff')} isInline testid="past-diff" />
     </div>
   {/if}
@@ -129,8 +129,6 @@ async function run(over: 'first' | 'newest'): Promise<void> {
   .diff {
     max-height: 50vh;
     overflow: auto;
-    border: 1px solid var(--line-1);
-    border-radius: var(--r-1);
   }
   .short {
     max-height: 24vh;

@@ -47,7 +47,7 @@ const startLabel = $derived.by(() => {
   <Notice tone="warn" testid="find-incomplete">{#each gaps as gap}<p>{gap}</p>{/each}</Notice>
 {/if}
 {#if isShown}
-  <div class="status sm">
+  <div class="status sm hstack">
     <span
       class="ell"
       class:dim={stage !== 'failed'}
@@ -75,9 +75,6 @@ const startLabel = $derived.by(() => {
 
 <style>
   .status {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     flex: none;
     min-height: 30px;
     margin-top: auto;

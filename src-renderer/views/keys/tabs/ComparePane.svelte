@@ -62,8 +62,8 @@ function reload(): void {
   </p>
 {/snippet}
 
-<section aria-labelledby="key-comparison-title" data-testid="key-comparison">
-  <header>
+<section class="flex-column" aria-labelledby="key-comparison-title" data-testid="key-comparison">
+  <header class="hstack">
     <h2 id="key-comparison-title" class="sm dim grow">{w('comparison')}</h2>
     <IconButton icon="swap" size="sm" label={w('swap')} testid="comparison-swap" onclick={onswap} />
     <IconButton icon="close" size="sm" label={w('closeComparison')} testid="comparison-close" onclick={onclose} />
@@ -85,13 +85,9 @@ function reload(): void {
 <style>
   section {
     position: relative;
-    display: flex;
-    flex-direction: column;
     min-height: 0;
   }
   header {
-    display: flex;
-    align-items: center;
     gap: var(--s-1);
     padding: var(--s-2) var(--s-2) var(--s-1) var(--gutter);
   }

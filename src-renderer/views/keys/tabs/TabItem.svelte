@@ -40,7 +40,7 @@ const isMissing = $derived(
 );
 </script>
 
-<span class="mono" class:preview={isPreview} class:struck={isMissing || change === 'delete'} data-preview={isPreview}>
+<span class="mono line-clamp" class:preview={isPreview} class:struck={isMissing || change === 'delete'} data-preview={isPreview}>
   <ExactText isKey shown={label} />
 </span>
 {#if isMissing && opened.isDeleted}
@@ -55,11 +55,6 @@ const isMissing = $derived(
 <style>
   /* A label that is wider than the strip takes a second line. */
   .mono {
-    display: -webkit-box;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 2;
-    line-clamp: 2;
-    overflow: hidden;
     /* An italic letter extends beyond its cell. */
     padding-right: 2px;
     line-height: 14px;

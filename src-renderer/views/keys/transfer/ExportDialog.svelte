@@ -90,12 +90,12 @@ function start(): void {
   testid="export-dialog"
   {onclose}
 >
-  <div class="stack" data-state={run.state} data-testid="export-state">
+  <div class="stack vstack tabular gap-3" data-state={run.state} data-testid="export-state">
     {#if scope.kind === 'prefix' && !isEveryKey(scope)}<KeyName shown={listedText(scope)} wrap />{/if}
     {#if isAllReadable && scope.kind === 'several'}
       <p class="sm" data-testid="export-readable">
         {app.i18n.t('common.readable')}
-        <span class="mono ranges">{scope.ranges.map((range) => listedText(range, 80)).join(', ')}</span>
+        <span class="mono text-break">{scope.ranges.map((range) => listedText(range, 80)).join(', ')}</span>
       </p>
     {/if}
     {#if hasMore}<Notice tone="warn" testid="export-more">{bulkMessages('moreMatches')}</Notice>{/if}
@@ -156,14 +156,6 @@ function start(): void {
 </Dialog>
 
 <style>
-  .ranges {
-    overflow-wrap: anywhere;
-  }
-  .stack {
-    display: grid;
-    gap: var(--s-3);
-    font-variant-numeric: tabular-nums;
-  }
   .stack > :global([role='radiogroup']) {
     justify-self: start;
   }

@@ -52,7 +52,7 @@ function decodeAs(encoding: ImportEncoding): void {
 {/if}
 {#if found.needsEncoding || found.encoding === run.encoding}
   <FormRow label={w('encoding')}>
-    <div class="as">
+    <div class="hstack">
       <Select
         value={found.needsEncoding && run.encoding === undefined ? '' : found.encoding}
         label={w('encoding')}
@@ -65,14 +65,14 @@ function decodeAs(encoding: ImportEncoding): void {
   </FormRow>
   {#if found.example !== undefined}
     <ValueGate subject={found.example}>
-      <p class="sm dim note" data-testid="import-example">{w('example', { entry: found.example })}</p>
+      <p class="sm dim note text-break" data-testid="import-example">{w('example', { entry: found.example })}</p>
     </ValueGate>
   {/if}
 {/if}
 {#if found.question !== undefined}
   <ImportQuestion question={found.question} onchoose={({ format }) => readAs(format)} />
   <FormRow label={w('otherReading')}>
-    <div class="as">
+    <div class="hstack">
       <Select
         value=""
         label={w('readAs')}
@@ -85,7 +85,7 @@ function decodeAs(encoding: ImportEncoding): void {
   </FormRow>
 {:else if !found.needsEncoding}
   <FormRow label={w('readAs')}>
-    <div class="as">
+    <div class="hstack">
       <!-- The format of a file that cannot be read is unknown, but the user may know it. -->
       <Select
         value={found.format ?? ''}
@@ -99,7 +99,7 @@ function decodeAs(encoding: ImportEncoding): void {
     </div>
   </FormRow>
   {#if found.omitted.length > 0}
-    <p class="sm dim note" data-testid="import-left-out">
+    <p class="sm dim note text-break" data-testid="import-left-out">
       {w('leftOut', { names: found.omitted.map((what) => localize(what)).join(', ') })}
     </p>
   {/if}
@@ -130,14 +130,3 @@ function decodeAs(encoding: ImportEncoding): void {
     onchange={(overwrite) => run.setRules({ overwrite })}
   >{w('overwrite')}</Checkbox>
 {/if}
-
-<style>
-  .as {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-  }
-  .note {
-    overflow-wrap: anywhere;
-  }
-</style>

@@ -15,8 +15,8 @@ const isComplete = $derived(run.deletes === extra.count && !extra.hasMore);
 const unlisted = $derived(extra.count - extra.sample.length);
 </script>
 
-<section aria-label={w('extra')} data-testid="import-extra">
-  <header>
+<section class="vstack" aria-label={w('extra')} data-testid="import-extra">
+  <header class="hstack">
     <span class="med">{w('extra')}</span>
     <Checkbox
       checked={isComplete}
@@ -25,7 +25,7 @@ const unlisted = $derived(extra.count - extra.sample.length);
       onchange={(isOn) => run.chooseAllDeleted(isOn)}
     >{w(extra.hasMore ? 'deleteMany' : 'deleteAll', { n: extra.count, prefix: displayShort(run.folder ?? new Uint8Array(), 60) })}</Checkbox>
   </header>
-  <ul>
+  <ul class="framed">
     {#each extra.sample as key, index (index)}
       {@const name = displayBytes(key)}
       <li class="sm" title={name} data-testid="import-extra-key">
@@ -43,14 +43,8 @@ const unlisted = $derived(extra.count - extra.sample.length);
 </section>
 
 <style>
-  section {
-    display: grid;
-    gap: var(--s-2);
-  }
   header {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: var(--s-1) var(--s-4);
     overflow-wrap: anywhere;
   }
@@ -58,8 +52,6 @@ const unlisted = $derived(extra.count - extra.sample.length);
     max-height: 124px;
     padding: var(--s-2) var(--s-3);
     overflow: auto;
-    border: 1px solid var(--line-1);
-    border-radius: var(--r-1);
   }
   li {
     display: grid;

@@ -20,7 +20,7 @@ const w = useMessages(keysTransferMessages);
 </script>
 
 <Notice tone="warn" testid="import-doubt">{w('whichFormat')}</Notice>
-<ul class="readings" data-testid="import-choices">
+<ul class="readings framed" data-testid="import-choices">
   {#each question.readings as reading (reading.format)}
     <li aria-label={w(reading.format)} data-testid="import-reading-{reading.format}">
       <div class="content">
@@ -48,8 +48,6 @@ const w = useMessages(keysTransferMessages);
     display: grid;
     max-height: 340px;
     overflow: auto;
-    border: 1px solid var(--line-1);
-    border-radius: var(--r-1);
   }
   li {
     display: grid;

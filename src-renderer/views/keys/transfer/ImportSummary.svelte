@@ -41,7 +41,7 @@ const unlistedCount = $derived(check.replaces + check.kept - present.length);
 {#if check.faultCount > 0}
   <Notice tone="danger" testid="import-faults">{w('faults', { n: check.faultCount })}</Notice>
   <ValueGate subject={check.faults}>
-    <ul class="list" data-testid="import-fault-list">
+    <ul class="list framed" data-testid="import-fault-list">
       {#each check.faults as fault, index (index)}
         <li class="sm">
           <span class="faint">{w('line', { line: fault.line })}</span>
@@ -89,7 +89,7 @@ const unlistedCount = $derived(check.replaces + check.kept - present.length);
   {#if isDone}<p>{w('nothing')}</p>{/if}
   {#if check.sample.length > 0}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (the list scrolls and may contain nothing focusable) -->
-    <ul class="list" tabindex="0" data-testid="import-sample">
+    <ul class="list framed" tabindex="0" data-testid="import-sample">
       {#each present as one, index (index)}
         {@const takes = run.overwrites.has(one.key)}
         <li class="sm one" data-testid="import-choice">
@@ -122,8 +122,6 @@ const unlistedCount = $derived(check.replaces + check.kept - present.length);
     max-height: 264px;
     padding: var(--s-2) var(--s-3);
     overflow: auto;
-    border: 1px solid var(--line-1);
-    border-radius: var(--r-1);
   }
   .list li {
     display: grid;

@@ -34,7 +34,7 @@ function summary(result: TxnResult): string {
 }
 </script>
 
-<section aria-label={w('result')} aria-live="polite" data-testid="txn-result" {@attach run.call.shown}>
+<section class="border-bottom inset-3" aria-label={w('result')} aria-live="polite" data-testid="txn-result" {@attach run.call.shown}>
   <div class="section-head">
     <h2>{w('result')}</h2>
     {#if run.done !== null}
@@ -55,18 +55,18 @@ function summary(result: TxnResult): string {
         {@const operation = run.done.operations[i]}
         <li data-testid="txn-outcome">
           <div class="head">
-            <span class="kind">{w(result.kind)}</span>
+            <span class="kind dim">{w(result.kind)}</span>
             <span>{#if operation}<KeyName shown={displayBytes(operation.key)} wrap />{/if}</span>
-            <span class="did">{summary(result)}</span>
+            <span class="dim">{summary(result)}</span>
           </div>
           {#if result.kind === 'get' && result.rows.length > 0}
             {@const names = result.rows.map(({ key }) => displayBytes(key))}
             <dl>
               {#each result.rows as row, at}
-                <div>
+                <div class="contents">
                   <dt title={names[at]}><KeyName shown={names[at] ?? ''} /></dt>
-                  <dd class="rev">{row.modRevision}</dd>
-                  <dd class="mono value">
+                  <dd class="faint num">{row.modRevision}</dd>
+                  <dd class="mono value nowrap flex-row min-w-0">
                     {#if row.valueBytes > row.value.length}
                       <PreviewText preview={plainPreview(row.key, row.value)} />
                       <span class="dim">{w('cut', { size: formatBytes(row.valueBytes) })}</span>
@@ -86,10 +86,6 @@ function summary(result: TxnResult): string {
 </section>
 
 <style>
-  section {
-    padding: var(--s-3) var(--gutter);
-    border-bottom: 1px solid var(--line-1);
-  }
   li {
     padding: 5px 0;
     border-top: 1px solid var(--line-1);
@@ -99,32 +95,12 @@ function summary(result: TxnResult): string {
     grid-template-columns: 64px minmax(0, 1fr) auto;
     gap: var(--s-2);
   }
-  .kind {
-    color: var(--fg-2);
-  }
-  .did {
-    color: var(--fg-2);
-  }
   dl {
     margin: 4px 0 4px 72px;
     display: grid;
     grid-template-columns: minmax(0, max-content) auto minmax(30%, 1fr);
     column-gap: var(--s-3);
     font-size: var(--text-sm);
-  }
-  dl > div {
-    display: contents;
-  }
-  .rev {
-    text-align: right;
-    color: var(--fg-3);
-    font-variant-numeric: tabular-nums;
-  }
-  .value {
-    display: flex;
-    gap: var(--s-2);
-    min-width: 0;
-    white-space: nowrap;
   }
   .value > :global(*) {
     overflow: hidden;

@@ -70,10 +70,10 @@ function onkeydown(event: KeyboardEvent): void {
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions (key events bubble up from the fields) -->
-<div class="split beside" role="group" aria-label={w('title')} {onkeydown} data-testid="txn-view">
-  <form bind:this={form} onsubmit={submit}>
-    <div class="rows">
-      <section>
+<div class="split beside fill-height" role="group" aria-label={w('title')} {onkeydown} data-testid="txn-view">
+  <form class="flex-column" bind:this={form} onsubmit={submit}>
+    <div class="rows fill-scroll">
+      <section class="border-bottom inset-3">
         <div class="section-head">
           <h2>{w('compare')}</h2>
           <div class="acts">
@@ -83,7 +83,7 @@ function onkeydown(event: KeyboardEvent): void {
         <CompareRows {draft} {tried} />
       </section>
       {#each branches as branch (branch)}
-        <section>
+        <section class="border-bottom inset-3">
           <div class="section-head">
             <h2>{w(branch)}</h2>
             <div class="acts">
@@ -101,7 +101,7 @@ function onkeydown(event: KeyboardEvent): void {
         .filter(({ kind }) => kind !== 'get')
         .map(({ kind, key, isPrefix }) => ({ key: typedBytes(key), isPrefix: isPrefix && kind === 'delete' }))}
     />
-    <footer>
+    <footer class="hstack border-top inset-2">
       <Button variant="quiet" testid="txn-close" kbd="Esc" onclick={onclose}>{w('close')}</Button>
       <span class="gap"></span>
       {#if draft.transaction !== null}
@@ -123,13 +123,13 @@ function onkeydown(event: KeyboardEvent): void {
   <div class="side">
     <TxnResult {run} {client} {clusterId} />
     {#if recent.list.length > 0}
-      <section>
+      <section class="border-bottom inset-3">
         <div class="section-head"><h2>{w('recent')}</h2></div>
         <ul data-testid="txn-recent">
           {#each recent.list as one, index (index)}
             <li>
               <button type="button" onclick={() => draft.load(one.text)}>
-                <span class="at">{formatClockMs(one.atMs).slice(0, 8)}</span>
+                <span class="faint tabular">{formatClockMs(one.atMs).slice(0, 8)}</span>
                 <span class="ell">{w('summary', {
                   compare: one.text.compare.length,
                   success: one.text.success.length,
@@ -150,31 +150,11 @@ function onkeydown(event: KeyboardEvent): void {
   .split {
     display: grid;
     grid-template-columns: minmax(560px, 2fr) minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
     --upper: 70%;
   }
   form {
-    display: flex;
-    flex-direction: column;
     min-height: 0;
     border-right: 1px solid var(--line-1);
-  }
-  .rows {
-    flex: 1;
-    min-height: 0;
-    overflow: auto;
-  }
-  section {
-    padding: var(--s-3) var(--gutter);
-    border-bottom: 1px solid var(--line-1);
-  }
-  footer {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
-    padding: var(--s-2) var(--gutter);
-    border-top: 1px solid var(--line-1);
   }
   .gap {
     flex: 1;
@@ -199,9 +179,5 @@ function onkeydown(event: KeyboardEvent): void {
   }
   li button:hover {
     background: var(--bg-2);
-  }
-  .at {
-    color: var(--fg-3);
-    font-variant-numeric: tabular-nums;
   }
 </style>

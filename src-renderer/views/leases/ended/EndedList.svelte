@@ -69,7 +69,7 @@ function onkey(event: KeyboardEvent): void {
   </EmptyState>
 {:else}
   <div
-    class="ended"
+    class="ended flex-column fill-height"
     style:--cause-width={rows.some(({ cause }) => cause === 'ended') ? '112px' : '64px'}
     role="presentation"
     onpointermove={() => (held ??= rows)}
@@ -88,7 +88,7 @@ function onkey(event: KeyboardEvent): void {
       {onkey}
     >
       {#snippet heads()}
-        <div class="columns heads" role="row">
+        <div class="columns heads list-cells list-heads" role="row">
           <ColumnHead label={w('colKey')} />
           <ColumnHead label={w('colState')} />
           <ColumnHead label={w('colLastSeen')} numeric />
@@ -98,8 +98,8 @@ function onkey(event: KeyboardEvent): void {
         {@const lease = rows[index]}
         {#if lease}
           {@const [first] = lease.keys}
-          <div class="columns" data-testid="ended-row" data-id={lease.id}>
-            <span role="gridcell" class="keys hstack">
+          <div class="columns list-cells" data-testid="ended-row" data-id={lease.id}>
+            <span role="gridcell" class="hstack min-w-0">
               {#if first === undefined}
                 <span class="mono faint">{formatLeaseId(lease.id)}</span>
               {:else if lease.folder !== undefined && table.words.length === 0}
@@ -109,7 +109,7 @@ function onkey(event: KeyboardEvent): void {
                 {@const shown = displayBytes(first.key)}
                 <KeyName {shown} marks={wordSpans(shown, table.words, 0)} />
                 {#if first.leftEarlier}
-                  <span class="note hstack dim" title={w(`leftWhy_${first.leftEarlier}`)}>
+                  <span class="note hstack dim gap-1" title={w(`leftWhy_${first.leftEarlier}`)}>
                     <Icon name="info" size={12} />{w(`left_${first.leftEarlier}`)}
                   </span>
                 {/if}
@@ -151,30 +151,11 @@ function onkey(event: KeyboardEvent): void {
     border-top: 1px solid var(--line-1);
   }
   .ended {
-    display: flex;
-    flex-direction: column;
-    flex: 1;
-    min-height: 0;
     container: ended / inline-size;
   }
   .columns {
-    display: grid;
     grid-template-columns: minmax(0, 1fr) var(--cause-width) 76px;
-    align-items: center;
-    column-gap: 12px;
-    height: 100%;
-    padding: 0 var(--gutter);
     white-space: nowrap;
-  }
-  .heads {
-    height: 26px;
-    border-bottom: 1px solid var(--line-1);
-  }
-  .keys {
-    min-width: 0;
-  }
-  .note {
-    gap: var(--s-1);
   }
   /* A narrow list shows only the icon, because the key needs the space. Screen readers still read the text. */
   @container ended (max-width: 640px) {

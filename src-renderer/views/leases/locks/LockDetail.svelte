@@ -68,9 +68,9 @@ function open({ key }: Contender): void {
 }
 </script>
 
-<section aria-label={lock.id} data-testid="lock-detail">
+<section class="fill-column" aria-label={lock.id} data-testid="lock-detail">
   <div class="body">
-    <header>
+    <header class="hstack justify-between">
       <KeyName shown={lock.id} wrap />
       <CopyButton text={lock.id} label={w('copyName')} />
     </header>
@@ -133,9 +133,9 @@ function open({ key }: Contender): void {
       {/each}
     </ol>
     {#if lock.waiting === 0}
-      <p class="sm faint rest">{w('nobody')}</p>
+      <p class="sm faint mt-2">{w('nobody')}</p>
     {:else if lock.waiting > waiters.length}
-      <p class="sm faint rest">{w('more', { n: lock.waiting - waiters.length })}</p>
+      <p class="sm faint mt-2">{w('more', { n: lock.waiting - waiters.length })}</p>
     {/if}
   </div>
   {#if holder.lease !== null}
@@ -154,23 +154,11 @@ function open({ key }: Contender): void {
 </section>
 
 <style>
-  section {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
-  }
   .body {
     flex: 1;
     padding: var(--s-2) var(--gutter) var(--s-4);
     overflow: auto;
     overflow-wrap: anywhere;
-  }
-  header {
-    display: flex;
-    align-items: center;
-    justify-content: space-between;
-    gap: var(--s-2);
   }
   h2 {
     margin: var(--s-1) 0 2px;
@@ -237,9 +225,6 @@ function open({ key }: Contender): void {
   .first {
     color: var(--leader);
     font-weight: var(--weight-medium);
-  }
-  .rest {
-    margin-top: var(--s-2);
   }
   footer {
     display: flex;

@@ -58,7 +58,7 @@ function choose(index: number): void {
 </script>
 
 <div
-  class="locks"
+  class="flex-column fill-height"
   role="presentation"
   style:--lock-tracks={columns.tracks}
   bind:clientWidth={listPx}
@@ -80,7 +80,7 @@ function choose(index: number): void {
     onopen={choose}
   >
     {#snippet heads()}
-      <div class="columns heads" role="row">
+      <div class="columns heads list-cells list-heads" role="row">
         <ColumnHead label={w('colName')} />
         {#if columns.hasHolder}<ColumnHead label={w('colHolder')} />{/if}
         {#if columns.hasKind}<ColumnHead label={w('colKind')} />{/if}
@@ -93,7 +93,7 @@ function choose(index: number): void {
       {@const lock = rows[index]}
       {#if lock}
         {@const state = model.stateOf(lock)}
-        <div class="columns" data-testid="lock-row">
+        <div class="columns list-cells" data-testid="lock-row">
           <span role="gridcell" title={lock.id}><KeyName shown={lock.id} /></span>
           {#if !current.has(lock.id)}
             <span role="gridcell" class="faint rest">{w('free')}</span>
@@ -119,27 +119,12 @@ function choose(index: number): void {
 </div>
 
 <style>
-  .locks {
-    display: flex;
-    flex-direction: column;
-    flex: 1;
-    min-height: 0;
-  }
   .columns {
-    display: grid;
     grid-template-columns: var(--lock-tracks);
-    align-items: center;
-    column-gap: 12px;
-    height: 100%;
-    padding: 0 var(--gutter);
     white-space: nowrap;
   }
   .columns > :global(*) {
     min-width: 0;
-  }
-  .heads {
-    height: 26px;
-    border-bottom: 1px solid var(--line-1);
   }
   .both {
     grid-column: span 2;

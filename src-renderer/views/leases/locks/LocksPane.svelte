@@ -71,7 +71,7 @@ $effect.pre(() => {
   <div class="bar">
     <ListSearch bind:value={model.query} bind:element={search} label={w('search')} testid="locks-search" onenter={() => rows?.focus()} />
   </div>
-  <div class="split beside">
+  <div class="split beside fill-height">
     <div class="pane fill-column">
       {#if model.visible.length === 0 && list === null && model.query === ''}
         <Skeleton rows={4} columns={['30%', '60px', '25%']} label={w('loading')} />
@@ -101,8 +101,6 @@ $effect.pre(() => {
   .split {
     display: grid;
     grid-template-columns: minmax(0, 1fr) clamp(332px, 35%, 480px);
-    flex: 1;
-    min-height: 0;
   }
   .pane {
     border-right: 1px solid var(--line-1);

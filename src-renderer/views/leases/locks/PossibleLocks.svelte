@@ -21,7 +21,7 @@ let isOpen = $derived(isFound);
   <details class="sm" bind:open={isOpen} data-testid="locks-possible">
     <summary class="med">{w('possible')} <span class="faint">{formatInteger(total)}</span></summary>
     {#if isOpen}
-      <p class="xs faint">{w('possibleWhy')}</p>
+      <p class="xs faint mb-1">{w('possibleWhy')}</p>
       <ul>
         {#each model.visiblePossible as { id, waiting } (id)}
           <li>
@@ -49,9 +49,6 @@ let isOpen = $derived(isFound);
   details {
     padding: var(--s-1) var(--gutter);
     border-block: 1px solid var(--line-1);
-  }
-  p {
-    margin-bottom: var(--s-1);
   }
   summary {
     padding: var(--s-1) 0;

@@ -69,7 +69,7 @@ const stretches = $derived.by((): RoleStretch[] => {
 </script>
 
 <section class="service" aria-labelledby="service-title" data-testid="service">
-  <div class="section-head">
+  <div class="section-head mb-1">
     <h3 id="service-title" class="sm med">{w('serviceTitle')}</h3>
     <span class="note" data-testid="service-note">{note}</span>
     <div class="acts">
@@ -86,8 +86,5 @@ const stretches = $derived.by((): RoleStretch[] => {
     flex: none;
     padding: 0 var(--gutter) var(--s-3);
     border-bottom: 1px solid var(--line-1);
-  }
-  .section-head {
-    margin-bottom: var(--s-1);
   }
 </style>

@@ -29,13 +29,11 @@ const latest = $derived.by(() => {
 
 <Fold name="overview.events" title={w('eventsTitle')} note={latest} testid="event-log" bind:isOpen>
   {#if hasAvailability}<AvailabilityLane {overview} />{/if}
-  <div class="list"><EventList events={overview.events} /></div>
+  <div class="list flex-column"><EventList events={overview.events} /></div>
 </Fold>
 
 <style>
   .list {
-    display: flex;
-    flex-direction: column;
     max-height: 400px;
     padding-bottom: var(--s-3);
   }

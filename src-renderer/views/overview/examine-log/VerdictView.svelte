@@ -32,7 +32,7 @@ const steps = $derived(stepsOf(verdict, deployment));
 
 <div class="vstack" data-testid="log-verdict" data-cause={cause?.id}>
   <div class="top">
-    <h3 class={['strong', cause !== null && (isCritical ? 't-danger' : 't-warn')]}>
+    <h3 class={['strong hstack', cause !== null && (isCritical ? 't-danger' : 't-warn')]}>
       <Icon name={cause === null ? 'info' : 'alert'} size={14} />
       {cause === null ? w('noCause') : phraseText(cause.title)}
     </h3>
@@ -78,8 +78,6 @@ const steps = $derived(stepsOf(verdict, deployment));
     overflow-wrap: anywhere;
   }
   h3 {
-    display: flex;
-    align-items: center;
     gap: 6px;
   }
   h4 {

@@ -15,13 +15,13 @@ const evidence = $derived(evidenceOf(group));
 </script>
 
 <li class="finding" data-testid="finding" data-id={group.id} data-severity={group.severity}>
-  <span class={['severity med', TONES[group.severity]]}>
+  <span class={['severity med hstack', TONES[group.severity]]}>
     <Icon name={group.severity === 'info' ? 'info' : 'alert'} size={14} />
     {w(group.severity)}
   </span>
   <div class="cause">
     <h3>
-      <span class="strong">{phraseText(group.title)}</span>
+      <span class="strong mr-1">{phraseText(group.title)}</span>
       {#if evidence.length === 1}
         <span data-testid="finding-members">{group.members.join(', ')}</span>
       {/if}
@@ -31,7 +31,7 @@ const evidence = $derived(evidenceOf(group));
     {/each}
     <p class="dim">{joinSentences(...group.consequences.map(phraseText))}</p>
     {#if group.symptoms.length > 0}
-      <p class="symptoms xs faint">{w('symptoms')}</p>
+      <p class="xs faint mt-2">{w('symptoms')}</p>
       <SymptomList symptoms={group.symptoms} />
     {/if}
   </div>
@@ -52,8 +52,6 @@ const evidence = $derived(evidenceOf(group));
     border-bottom: 1px solid var(--line-1);
   }
   .severity {
-    display: flex;
-    align-items: center;
     gap: 6px;
     line-height: 20px;
     white-space: nowrap;
@@ -61,11 +59,5 @@ const evidence = $derived(evidenceOf(group));
   h3 {
     font-size: var(--text-md);
     line-height: 20px;
-  }
-  h3 .strong {
-    margin-right: var(--s-1);
-  }
-  .symptoms {
-    margin-top: var(--s-2);
   }
 </style>

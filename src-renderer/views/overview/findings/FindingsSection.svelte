@@ -20,7 +20,7 @@ const w = useMessages(findingsMessages);
 const { findings, steps, deployment } = $derived(overview.diagnosis);
 </script>
 
-<div class="diagnosis" class:planned={steps.length > 0}>
+<div class="border-bottom" class:planned={steps.length > 0}>
   <section aria-labelledby="findings-title" data-testid="findings">
     <h2 id="findings-title" class="sr-only">{w('title')}</h2>
     <ul>
@@ -35,9 +35,6 @@ const { findings, steps, deployment } = $derived(overview.diagnosis);
 </div>
 
 <style>
-  .diagnosis {
-    border-bottom: 1px solid var(--line-1);
-  }
   .planned {
     display: grid;
     grid-template-columns: min(40%, 760px) minmax(0, 1fr);

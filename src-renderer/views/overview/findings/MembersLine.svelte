@@ -15,10 +15,4 @@ const w = useMessages(findingsMessages);
 const names = $derived(isNamed ? line.members.join(', ') : '');
 </script>
 
-<p>{#if names !== ''}<span class="med">{w('prefix', { names })}</span>{/if}{phraseText(line.phrase)}</p>
-
-<style>
-  p {
-    overflow-wrap: anywhere;
-  }
-</style>
+<p class="text-break">{#if names !== ''}<span class="med">{w('prefix', { names })}</span>{/if}{phraseText(line.phrase)}</p>

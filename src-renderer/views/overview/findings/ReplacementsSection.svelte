@@ -33,7 +33,7 @@ function dismiss(member: string): void {
 
 {#each kept.known.filter((one) => isUnderWay(one, overview)) as { member, steps } (member)}
   {@const title = w('finishReplacing', { member })}
-  <section aria-label={title} data-testid="replacement">
+  <section class="border-bottom inset-3" aria-label={title} data-testid="replacement">
     <div class="section-head">
       <h2>{title}</h2>
       <span class="note">{w(overview.cluster.alarms.length > 0 ? 'disarmFirst' : 'fromEarlierPlan')}</span>
@@ -48,10 +48,6 @@ function dismiss(member: string): void {
 {/each}
 
 <style>
-  section {
-    padding: var(--s-3) var(--gutter);
-    border-bottom: 1px solid var(--line-1);
-  }
   .steps {
     max-width: 880px;
   }

@@ -61,13 +61,13 @@ const facts = $derived.by((): Fact[] => {
 <Popover open {anchor} label={w('detailsOf', { name: node.name })} align="end" testid="member-details" {onclose}>
   <div class="details">
     <h3 class="strong">{node.name}</h3>
-    <dl class="kv">
+    <dl class="kv items-baseline mt-1">
       {#if id !== null}
-        <dt>{w('colId')}</dt>
-        <dd class="id hstack mono">{id}<CopyButton text={id} label={w('copyId')} /></dd>
+        <dt class="nowrap">{w('colId')}</dt>
+        <dd class="hstack mono gap-1">{id}<CopyButton text={id} label={w('copyId')} /></dd>
       {/if}
       {#each facts as { label, text, isCode }}
-        <dt>{label}</dt>
+        <dt class="nowrap">{label}</dt>
         <dd class:mono={isCode}>{text}</dd>
       {/each}
     </dl>
@@ -80,15 +80,5 @@ const facts = $derived.by((): Fact[] => {
     max-width: min(480px, 80vw);
     padding: var(--s-2) var(--s-3);
     overflow-wrap: anywhere;
-  }
-  dl {
-    align-items: baseline;
-    margin-top: var(--s-1);
-  }
-  dt {
-    white-space: nowrap;
-  }
-  .id {
-    gap: var(--s-1);
   }
 </style>

@@ -112,7 +112,7 @@ const columns: Columns<Row> = $derived([
       class={['wraps', isBad(node) || dataLabel(node, overview) ? 't-danger' : isLagging(node, overview) ? 't-warn' : 'dim']}
       title={node.reach === 'unseen' && node.isWorking !== false ? w('unseenTitle') : undefined}
     >{syncText(node, overview, view, app)}</div>
-    {#if detail !== ''}<div class="second wraps" title={detail}><span class:t-danger={node.warnings.length > 0}>{detail}</span></div>{/if}
+    {#if detail !== ''}<div class="second wraps line-clamp xs faint" title={detail}><span class:t-danger={node.warnings.length > 0}>{detail}</span></div>{/if}
   {/if}
 {/snippet}
 
@@ -139,14 +139,7 @@ const columns: Columns<Row> = $derived([
     overflow-wrap: anywhere;
   }
   .second {
-    display: -webkit-box;
-    overflow: hidden;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 4;
-    line-clamp: 4;
-    font-size: var(--text-xs);
-    line-height: 16px;
-    color: var(--fg-3);
+    --lines: 4;
   }
   .role.leader {
     color: var(--leader);

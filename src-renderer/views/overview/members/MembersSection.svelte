@@ -85,10 +85,10 @@ function doneWith(proposal: Proposal): (start: ShellText | null) => void {
 }
 </script>
 
-<section aria-labelledby="members-title" data-testid="members">
+<section class="border-bottom" aria-labelledby="members-title" data-testid="members">
   <div class="section-head">
     <h2 id="members-title">{w('title')}</h2>
-    <span class="note" data-testid="members-sentence">{membersSummary(overview, app.nowMs, app.i18n)}</span>
+    <span class="note text-break min-w-0" data-testid="members-sentence">{membersSummary(overview, app.nowMs, app.i18n)}</span>
     {#if can(cluster, 'members')}
       <div class="acts">
         <Button
@@ -133,17 +133,10 @@ function doneWith(proposal: Proposal): (start: ShellText | null) => void {
 {/if}
 
 <style>
-  section {
-    border-bottom: 1px solid var(--line-1);
-  }
   .section-head {
     align-items: center;
     margin: 0;
     padding: 14px var(--gutter) var(--s-2);
-  }
-  .note {
-    min-width: 0;
-    overflow-wrap: anywhere;
   }
   .body {
     display: grid;

@@ -41,7 +41,7 @@ const note = $derived(hasMetrics && failure === null ? '' : w('unavailable'));
 <Fold name="overview.metrics" title={w('title')} {note} testid="plots">
   {#snippet actions()}
     {#if members.length > 1}
-      <div class="legend" role="group" aria-label={w('highlight')} data-testid="plots-members">
+      <div class="flex-row flex-wrap gap-1" role="group" aria-label={w('highlight')} data-testid="plots-members">
         {#each members as member, index (member)}
           <Button variant="quiet" size="sm" pressed={member === highlighted} title={member} label={member} onclick={() => (chosen.member = member)}>
             <i class="key" style:color={memberColor(index)}></i>{labels.get(member)}
@@ -76,11 +76,6 @@ const note = $derived(hasMetrics && failure === null ? '' : w('unavailable'));
   .body {
     gap: var(--s-3);
     padding: 0 var(--gutter) var(--s-4);
-  }
-  .legend {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--s-1);
   }
   .key {
     width: 12px;

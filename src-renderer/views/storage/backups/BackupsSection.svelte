@@ -157,7 +157,7 @@ $effect(() =>
     <CallError call={run} testid="backup-error" />
     <SnapshotStatus {snapshot} />
   </div>
-  <div class="acts">
+  <div class="flex-row flex-wrap">
     <Button
       disabled={status === null || refusal !== ''}
       title={refusal || w('nowTitle', { folder })}
@@ -210,10 +210,5 @@ $effect(() =>
   }
   .file {
     font-size: var(--text-xs);
-  }
-  .acts {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--s-2);
   }
 </style>

@@ -51,7 +51,7 @@ async function submit(): Promise<void> {
   {submit}
   {onclose}
 >
-  <div class="choose hstack">
+  <div class="hstack gap-3">
     <Segments
       bind:value={form.mode}
       label={w('autoTitle')}
@@ -112,9 +112,3 @@ async function submit(): Promise<void> {
     </Notice>
   {/if}
 </FormDialog>
-
-<style>
-  .choose {
-    gap: var(--s-3);
-  }
-</style>

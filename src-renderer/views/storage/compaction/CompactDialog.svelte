@@ -120,7 +120,7 @@ async function submit(): Promise<void> {
   {submit}
   {onclose}
 >
-  <div class="choose hstack">
+  <div class="hstack flex-wrap">
     <Segments
       bind:value={form.by}
       label={w('compactBy')}
@@ -167,7 +167,7 @@ async function submit(): Promise<void> {
     <p class="sm t-danger" role="alert" data-testid="compact-problem">{problem}</p>
   {/if}
   <div>
-    <h3 class="strong">{w('compactWhat')}</h3>
+    <h3 class="strong mb-1">{w('compactWhat')}</h3>
     <dl class="kv">
       <dt>{w('compactRowHistory')}</dt>
       <dd data-testid="compact-loss">
@@ -209,12 +209,3 @@ async function submit(): Promise<void> {
     <Checkbox bind:checked={form.physical}>{w('compactPhysical')}</Checkbox>
   {/snippet}
 </FormDialog>
-
-<style>
-  .choose {
-    flex-wrap: wrap;
-  }
-  h3 {
-    margin-bottom: var(--s-1);
-  }
-</style>

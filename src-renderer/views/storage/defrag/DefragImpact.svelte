@@ -18,17 +18,11 @@ const effect = $derived.by(() => {
 });
 </script>
 
-<dt>{w('defragRowEffect')}</dt>
+<dt class="nowrap">{w('defragRowEffect')}</dt>
 <dd class:t-warn={effect !== 'defragEffect'}>{w(effect)}</dd>
-<dt>{w('defragRowNeeds')}</dt>
+<dt class="nowrap">{w('defragRowNeeds')}</dt>
 <dd class:t-warn={view.defragNeedsRoom} data-testid="defrag-room">
   {w(view.defragNeedsRoom ? 'defragDiskSpaceCrash' : 'defragDiskSpace', { size: formatBytes(copyBytes(view)) })}
 </dd>
-<dt>{w('defragRowBackups')}</dt>
+<dt class="nowrap">{w('defragRowBackups')}</dt>
 <dd>{w('defragBackups')}</dd>
-
-<style>
-  dt {
-    white-space: nowrap;
-  }
-</style>

@@ -33,7 +33,7 @@ function list(names: readonly string[], type: 'conjunction' | 'disjunction'): st
         : w('defragFailing', { n: risk.failing.length, names: list(risk.failing, 'conjunction') })}
     </b>
     {w('defragNoQuorum', { names: list(risk.needed, 'disjunction') })}
-    <div class="consent">
+    <div class="mt-2">
       <Checkbox bind:checked={check.isOutageAccepted} disabled={run.running || check.call.isRunning} testid="defrag-insist">
         {w('defragInsist')}
       </Checkbox>
@@ -45,9 +45,3 @@ function list(names: readonly string[], type: 'conjunction' | 'disjunction'): st
     {w(isComplete ? 'defragWasUnverified' : 'defragUnverified', { names: list(unverified, 'conjunction') })}
   </Notice>
 {/if}
-
-<style>
-  .consent {
-    margin-top: var(--s-2);
-  }
-</style>

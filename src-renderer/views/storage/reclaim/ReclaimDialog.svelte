@@ -148,7 +148,7 @@ function start(): void {
           : common('defragFailing', { n: outage.failing.length, names: outage.failing.join(', ') })}
       </b>
       {common('defragNoQuorum', { names: outage.name })}
-      <div class="consent">
+      <div class="mt-2">
         <Checkbox bind:checked={run.isOutageAccepted} testid="reclaim-insist">{common('defragInsist')}</Checkbox>
       </div>
     </Notice>
@@ -162,7 +162,7 @@ function start(): void {
     <Notice tone="warn" testid="reclaim-obstacle">
       {errorText(ContractCallError.from(obstacle))}
       {#if obstacle.code === 'FailedPrecondition'}
-        <div class="consent">
+        <div class="mt-2">
           <Checkbox bind:checked={run.isDoneElsewhere} testid="reclaim-elsewhere">{w('elsewhere')}</Checkbox>
         </div>
       {/if}
@@ -179,7 +179,7 @@ function start(): void {
     {#if isIdle && run.compacts}<ReclaimLoss {run} {plan} {timeline} {summary} {view} />{/if}
     {#if run.steps.length > 0}
       <section aria-labelledby="reclaim-steps-title">
-        <h3 id="reclaim-steps-title" class="strong">{w('steps')}</h3>
+        <h3 id="reclaim-steps-title" class="strong mb-1">{w('steps')}</h3>
         <ReclaimSteps steps={run.steps} />
       </section>
       {#if isIdle || task.isRunning}{@render impact(plan)}{/if}
@@ -215,12 +215,3 @@ function start(): void {
     {/if}
   {/snippet}
 </WriteDialog>
-
-<style>
-  h3 {
-    margin-bottom: var(--s-1);
-  }
-  .consent {
-    margin-top: var(--s-2);
-  }
-</style>

@@ -51,7 +51,7 @@ function periodText(revision: number): string {
 </script>
 
 <section aria-labelledby="reclaim-loss-title">
-  <div class="section-head">
+  <div class="section-head items-center">
     <h3 id="reclaim-loss-title" class="strong">{w('lossTitle')}</h3>
     <span class="acts sm dim">
       <span aria-hidden="true">{w('keep')}</span>
@@ -85,9 +85,6 @@ function periodText(revision: number): string {
 </section>
 
 <style>
-  .section-head {
-    align-items: center;
-  }
   .loss {
     display: grid;
     gap: var(--s-1);

@@ -29,7 +29,7 @@ function sizeOf(step: Step): string {
       <span class="mark xs" aria-hidden="true">
         {#if state === 'done'}<Icon name="check" size={11} />{:else if state === 'failed'}<Icon name="close" size={11} />{:else}{index + 1}{/if}
       </span>
-      <span class="title">{titleOf(step)}</span>
+      <span class="title grow text-break">{titleOf(step)}</span>
       <span class="num dim">{sizeOf(step)}</span>
       <span class="state" class:sr-only={state === 'waiting' || state === 'done'}>{w(`state_${state}`)}</span>
     </li>
@@ -42,11 +42,6 @@ function sizeOf(step: Step): string {
     align-items: center;
     gap: var(--s-2);
     min-height: var(--h-row);
-  }
-  .title {
-    flex: 1;
-    min-width: 0;
-    overflow-wrap: anywhere;
   }
   .mark {
     display: grid;

@@ -55,7 +55,7 @@ function describe({ name, sizeBytes, inUseBytes }: Gauge): string {
   {/each}
 </ul>
 {#if bars.length > 0}
-  <p class="key xs dim">
+  <p class="chart-legend xs dim">
     <span><i class="used"></i>{w('inUse')}</span>
     <span><i class="free"></i>{w('free')}</span>
     {#if view.isInUseStale}<span>{w('freeUnknown')}</span>{/if}
@@ -98,13 +98,7 @@ function describe({ name, sizeBytes, inUseBytes }: Gauge): string {
   .free {
     background: color-mix(in srgb, var(--plot-1) 38%, var(--bg-0));
   }
-  .key {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 2px var(--s-4);
-    margin-top: var(--s-2);
-  }
-  .key i {
+  .chart-legend i {
     display: inline-block;
     width: 8px;
     height: 8px;

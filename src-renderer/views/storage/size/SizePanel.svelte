@@ -64,8 +64,8 @@ const series = $derived([
 const nowX = $derived(isLive ? undefined : null);
 </script>
 
-<section aria-labelledby="storage-growth" data-testid="storage-growth">
-  <div class="section-head">
+<section class="min-w-0 inset-3" aria-labelledby="storage-growth" data-testid="storage-growth">
+  <div class="section-head items-center">
     <h2 id="storage-growth">{w('size')}</h2>
     <span class="acts">
       <Segments
@@ -93,11 +93,11 @@ const nowX = $derived(isLive ? undefined : null);
       height={Math.max(64, heightPx - AXES_PX - FACTS_PX)}
       testid="storage-rate"
     />
-    <p class="legend xs dim"><span><i class="first"></i>{w('rate')}</span></p>
+    <p class="chart-legend xs dim"><span><i class="first"></i>{w('rate')}</span></p>
   {:else}
     <SamplePlot {label} {samples} {series} {limit} {forecast} {nowX} formatY={formatBytes} base={1024} height={heightPx - AXES_PX} isFilled />
     {#if last !== undefined}
-      <p class="legend xs dim">
+      <p class="chart-legend xs dim">
         {#if hasFiles}
           <span>
             <i class="first"></i>{largest !== undefined && view.members.length > 1 ? w('largest', { name: largest.name }) : w('legendSize')}
@@ -114,19 +114,6 @@ const nowX = $derived(isLive ? undefined : null);
 </section>
 
 <style>
-  section {
-    min-width: 0;
-    padding: var(--s-3) var(--gutter);
-  }
-  .section-head {
-    align-items: center;
-  }
-  .legend {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 2px var(--s-4);
-    margin-top: var(--s-2);
-  }
   i {
     display: inline-block;
     width: 12px;

@@ -26,9 +26,9 @@ const parts = $derived.by(() => {
 });
 </script>
 
-<dl class="xs">
+<dl class="chart-legend xs">
   {#each parts as { id, bytes } (id)}
-    <div title={w(`${id}Hint`)}>
+    <div class="flex-row gap-1" title={w(`${id}Hint`)}>
       <dt class="dim">{#if id === 'current' || id === 'history'}<i class={id}></i>{/if}{w(id)}</dt>
       <dd data-testid="space-{id}" data-bytes={bytes} title={w('bytes', { n: formatInteger(bytes) })}>{formatBytes(bytes)}</dd>
     </div>
@@ -36,16 +36,6 @@ const parts = $derived.by(() => {
 </dl>
 
 <style>
-  dl {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 2px var(--s-4);
-    margin-top: var(--s-2);
-  }
-  div {
-    display: flex;
-    gap: var(--s-1);
-  }
   i {
     display: inline-block;
     width: 8px;

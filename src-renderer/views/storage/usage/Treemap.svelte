@@ -78,16 +78,16 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
   {#if isUpright(tile) || (tile.width >= LABEL.width && tile.height >= LABEL.height)}
     {@const across = isUpright(tile) ? tile.width : tile.height}
     {@const isWrapped = !tile.isGroup && across >= LABEL.wrappedHeight}
-    <span class={[isWrapped ? 'wrapped' : 'ell', { mono: tile.entry !== null, key: !isWrapped && tile.entry?.isFolder === false, deleted: tile.entry?.isDeleted }]}
+    <span class={[isWrapped ? 'wrapped line-clamp' : 'ell', { mono: tile.entry !== null, key: !isWrapped && tile.entry?.isFolder === false, deleted: tile.entry?.isDeleted }]}
       ><bdi dir="ltr"><ExactText shown={name} /></bdi></span>
     {#if tile.isGroup || across >= LABEL.twoLinesHeight}
-      <span class="amount">{amount(tile)}</span>
+      <span class="amount dim tabular">{amount(tile)}</span>
     {/if}
   {/if}
 {/snippet}
 
 <div
-  class="map"
+  class="map xs"
   role="group"
   aria-label={w(onopen ? 'treemap' : 'partial')}
   data-testid={onopen ? 'space-treemap' : 'space-partial'}
@@ -132,8 +132,6 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
 <style>
   .map {
     position: relative;
-    font-size: var(--text-xs);
-    line-height: var(--lh-xs);
   }
   .tile {
     position: absolute;
@@ -167,11 +165,7 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
     white-space: nowrap;
   }
   .face > .wrapped {
-    display: -webkit-box;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 3;
-    line-clamp: 3;
-    overflow: hidden;
+    --lines: 3;
     line-break: anywhere;
     white-space: normal;
     text-align: left;
@@ -208,9 +202,5 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
   }
   .deleted {
     text-decoration: line-through;
-  }
-  .amount {
-    color: var(--fg-2);
-    font-variant-numeric: tabular-nums;
   }
 </style>

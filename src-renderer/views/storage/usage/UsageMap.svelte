@@ -114,7 +114,7 @@ const toggle = $derived({
             onclick={() => void model.show(prefix)}
           >{#if label === ''}{w('allKeys')}{:else}<ExactText shown={label} />{/if}</button>
         {/each}
-        <button type="button" class="link browse" onclick={() => app.navigate('keys', { prefix: displayBytes(report.prefix) })}>
+        <button type="button" class="link ml-auto" onclick={() => app.navigate('keys', { prefix: displayBytes(report.prefix) })}>
           {w('browse')}
         </button>
       {/if}
@@ -176,9 +176,6 @@ const toggle = $derived({
   }
   nav .all {
     margin-right: var(--s-2);
-  }
-  nav .browse {
-    margin-left: auto;
   }
   nav button[aria-current] {
     color: var(--fg-1);

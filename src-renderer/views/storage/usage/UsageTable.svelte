@@ -117,7 +117,7 @@ function rowAttributes(row: Row) {
 <section aria-labelledby="storage-ranking" data-testid="storage-ranking">
   <div class="section-head">
     <h2 id="storage-ranking">{title}</h2>
-    {#if report.prefix.length > 0}<span class="note"><KeyName shown={displayBytes(report.prefix)} /></span>{/if}
+    {#if report.prefix.length > 0}<span class="note min-w-0"><KeyName shown={displayBytes(report.prefix)} /></span>{/if}
     <span class="acts">
       <Select size="sm" label={w('rankBy')} hideLabel value={order} options={orders} testid="space-order" onchange={(next) => void model.show(report.prefix, next)} />
       <Segments
@@ -147,9 +147,6 @@ function rowAttributes(row: Row) {
     align-items: center;
     margin: 0;
     padding: var(--s-3) var(--gutter) var(--s-1);
-  }
-  .note {
-    min-width: 0;
   }
   .basis {
     padding-inline: var(--gutter);

@@ -33,16 +33,9 @@ onMount(() => {
   <span class="med">{w('riskTitle')}</span>
   {w('risk', amounts)}
   {#snippet action()}
-    <span class="answers">
+    <span class="flex-row">
       <Button size="sm" testid="download-anyway" onclick={() => onanswer(true)}>{w('downloadAnyway')}</Button>
       <Button size="sm" testid="download-cancel" bind:element={cancel} onclick={() => onanswer(false)}>{t('common.cancel')}</Button>
     </span>
   {/snippet}
 </Notice>
-
-<style>
-  .answers {
-    display: flex;
-    gap: var(--s-2);
-  }
-</style>

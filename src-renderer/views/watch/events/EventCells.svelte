@@ -29,14 +29,14 @@ const kind = $derived(kindOf(event));
 const onlyValue = $derived(value ?? prevValue);
 </script>
 
-<div class="cells watch-columns" data-testid="watch-event" data-type={event.type} data-seq={event.seq}>
+<div class="cells watch-columns list-cells" data-testid="watch-event" data-type={event.type} data-seq={event.seq}>
   {#if event.isPast}
     <span role="gridcell" class="faint" title={w('earlierWhy')}>{w('earlier')}</span>
   {:else}
     <span role="gridcell" class="time num faint">{formatClockMs(event.receivedAtMs)}</span>
   {/if}
   <span role="gridcell"><ChangeKind {kind} /></span>
-  <span role="gridcell" class="key" title={shown}><KeyName {shown} {visible} /></span>
+  <span role="gridcell" class="key min-w-0" title={shown}><KeyName {shown} {visible} /></span>
   <span role="gridcell" class="ell" class:deleted={kind === 'deleted'} data-testid="watch-change">
     {#if value !== null && prevValue !== null}
       <ValueChange {client} {clusterId} {key} before={prevValue} after={value} />
@@ -44,7 +44,7 @@ const onlyValue = $derived(value ?? prevValue);
       <span class="faint ell">{w('previousUnknown')}</span>
     {:else}
       <span class="faint" class:ell={kind === 'deleted'}>
-        {#if kind !== 'created'}<span class="lead">{w(kind === 'deleted' ? 'was' : 'nowOnly')}</span>{/if}
+        {#if kind !== 'created'}<span class="lead mr-1">{w(kind === 'deleted' ? 'was' : 'nowOnly')}</span>{/if}
         <ValuePreview {client} {clusterId} {key} value={onlyValue} />
       </span>
     {/if}
@@ -56,7 +56,6 @@ const onlyValue = $derived(value ?? prevValue);
 <style>
   .cells {
     grid-template-rows: 100%;
-    height: 100%;
     white-space: nowrap;
   }
   .time {
@@ -70,12 +69,6 @@ const onlyValue = $derived(value ?? prevValue);
   .deleted > .ell {
     flex: 1 1 0;
     max-width: max-content;
-  }
-  .lead {
-    margin-right: var(--s-1);
-  }
-  .key {
-    min-width: 0;
   }
   /* The value and the lease need the space, and the row already shows "Deleted". */
   @container stream-list (max-width: 940px) {

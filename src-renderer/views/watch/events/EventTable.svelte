@@ -80,7 +80,7 @@ function closeDetail(): void {
 }
 </script>
 
-<div class="events" style:--key-width="{keyPx}px" style:--revision-width="{revisionCells}ch">
+<div class="events contents" style:--key-width="{keyPx}px" style:--revision-width="{revisionCells}ch">
   <StreamList
     bind:this={list}
     count={events.length}
@@ -101,7 +101,7 @@ function closeDetail(): void {
     {empty}
   >
     {#snippet heads()}
-      <div class="heads watch-columns" role="row">
+      <div class="heads watch-columns list-cells list-heads" role="row">
         <ColumnHead label="{w('colTime')} {formatZone(Date.now())}" />
         <ColumnHead label={w('colType')} />
         <ColumnHead label={w('colKey')} />
@@ -129,19 +129,8 @@ function closeDetail(): void {
 </div>
 
 <style>
-  .events {
-    display: contents;
-  }
   .events :global(.watch-columns) {
-    display: grid;
-    align-items: center;
     grid-template-columns: 5.25rem 3.25rem minmax(0, var(--key-width)) minmax(28%, 1fr) var(--revision-width);
-    column-gap: var(--s-3);
-    padding: 0 var(--gutter);
-  }
-  .heads {
-    height: 26px;
-    border-bottom: 1px solid var(--line-1);
   }
   .heads .revision {
     display: grid;

@@ -95,7 +95,7 @@ function submit(event: SubmitEvent): void {
     <ul aria-label={w('rulesTitle')}>
       {#each rules.list as running (running.id)}
         {@const keys = keysOf(running.rule)}
-        <li data-testid="watch-rule">
+        <li class="hstack" data-testid="watch-rule">
           <Checkbox
             checked={running.isOn}
             label={w('ruleOn', { keys })}
@@ -104,7 +104,7 @@ function submit(event: SubmitEvent): void {
               if (on) onwatch(running.rule);
             }}
           />
-          <div class="what">
+          <div class="grow">
             <p class="mono ell" title={keys}>{keys}</p>
             <p class="xs faint">{describeRule(running.rule)}</p>
             {#if running.isOn && !isWatched(running.rule)}
@@ -132,7 +132,7 @@ function submit(event: SubmitEvent): void {
       {/each}
     </ul>
   {/if}
-  <form aria-label={w('ruleNew')} onsubmit={submit}>
+  <form class="vstack" aria-label={w('ruleNew')} onsubmit={submit}>
     <div class="keys">
       <Segments
         value={form.scope}
@@ -155,7 +155,7 @@ function submit(event: SubmitEvent): void {
         />
       </div>
     </div>
-    <div class="row">
+    <div class="row hstack nowrap flex-wrap">
       <Segments
         value={form.type}
         label={w('typeLabel')}
@@ -194,35 +194,18 @@ function submit(event: SubmitEvent): void {
 
 <style>
   li {
-    display: flex;
-    align-items: center;
     gap: var(--s-3);
     min-height: 44px;
     border-bottom: 1px solid var(--line-1);
   }
-  .what {
-    flex: 1;
-    min-width: 0;
-  }
   .met {
     text-align: right;
-  }
-  form {
-    display: grid;
-    gap: var(--s-2);
   }
   .keys {
     display: grid;
     grid-template-columns: auto minmax(0, 1fr);
     align-items: center;
     gap: var(--s-2);
-  }
-  .row {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    gap: var(--s-2);
-    white-space: nowrap;
   }
   .row > :global(:last-child) {
     margin-left: auto;

@@ -1,5 +1,6 @@
 /** Defines the flags of `raftdeck exec`, `raftdeck leases` and `raftdeck requests`. */
 import type { Command } from 'commander';
+import type { Actions } from './actions.ts';
 import type { ExecFlags } from './exec.ts';
 import type { LeasesFlags } from './leases.ts';
 import {
@@ -14,8 +15,6 @@ import {
   nonEmpty,
   severalNonEmpty,
 } from './options.ts';
-import type { Output } from './output/output.ts';
-import type { RequestsFlags } from './requests.ts';
 
 const EXEC_HELP = `
 The program finds the cluster and the credentials in etcdctl's ETCDCTL_ variables. Behind a tunnel,
@@ -51,9 +50,7 @@ Examples:
   raftdeck requests --cluster dev --client worker --exclude-method LeaseKeepAlive --effects
   raftdeck requests --cluster dev --prefix /app/ --errors --json`;
 
-type Report = (exitCode: number) => void;
-
-export function addExec(program: Command, output: Output, report: Report): void {
+export function addExec(program: Command, actions: Actions): void {
   const command = program
     .command('exec')
     .description('run a program, such as etcdctl, on a cluster or on one of its members')
@@ -67,11 +64,11 @@ export function addExec(program: Command, output: Output, report: Report): void 
     .addHelpText('after', EXEC_HELP)
     .action(async (name: string, args: string[], flags: ExecFlags) => {
       const { execCommand } = await import('./exec.ts');
-      report(await execCommand([name, ...args], flags, output));
+      actions.report(await execCommand([name, ...args], flags, actions.output));
     });
 }
 
-export function addLeases(program: Command, output: Output, report: Report): void {
+export function addLeases(program: Command, actions: Actions): void {
   const command = program.command('leases');
   addConnection(command)
     .description('list the leases of a cluster, and the locks that they hold')
@@ -83,11 +80,11 @@ export function addLeases(program: Command, output: Output, report: Report): voi
     .addHelpText('after', LEASES_HELP)
     .action(async (_: string | undefined, flags: LeasesFlags) => {
       const { listLeases } = await import('./leases.ts');
-      report(await listLeases(flags, output));
+      actions.report(await listLeases(flags, actions.output));
     });
 }
 
-export function addRequests(program: Command, output: Output, report: Report): void {
+export function addRequests(program: Command, actions: Actions): void {
   addConnection(program.command('requests'))
     .description("print the requests of a cluster's clients until Ctrl-C")
     .option('--prefix <prefix>', 'only requests for keys with this prefix')
@@ -107,8 +104,5 @@ export function addRequests(program: Command, output: Output, report: Report): v
     .option('--json', 'print one line of JSON per request')
     .option('--messages', 'like --json, with the decoded request and response')
     .addHelpText('after', REQUESTS_HELP)
-    .action(async (flags: RequestsFlags) => {
-      const { printRequests } = await import('./requests.ts');
-      report(await printRequests(flags, output));
-    });
+    .action(actions.load(async () => (await import('./requests.ts')).printRequests));
 }

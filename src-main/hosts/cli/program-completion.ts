@@ -1,6 +1,7 @@
 /** Defines `raftdeck completion`. Each script passes the typed words to a hidden command, which reads the definitions. */
 import { Argument, type Command } from 'commander';
-import { EXIT_OK, type Output } from './output/output.ts';
+import type { Actions } from './actions.ts';
+import { EXIT_OK } from './output/output.ts';
 
 const HELP = `
 To enable it, add this line to the shell's start-up file:
@@ -56,18 +57,14 @@ complete -c raftdeck -f -a '(__raftdeck_complete)'
 `,
 };
 
-export function addCompletion(
-  program: Command,
-  output: Output,
-  report: (exitCode: number) => void,
-): void {
+export function addCompletion(program: Command, actions: Actions): void {
   program
     .command('completion')
     .description('print the script that completes commands, flags and cluster names in a shell')
     .addArgument(new Argument('<shell>', 'the shell').choices(Object.keys(SCRIPTS)))
     .allowExcessArguments(false)
     .addHelpText('after', HELP)
-    .action((shell: keyof typeof SCRIPTS) => output.out(SCRIPTS[shell]));
+    .action((shell: keyof typeof SCRIPTS) => actions.output.out(SCRIPTS[shell]));
   program
     .command('__complete', { hidden: true })
     .argument('[words...]')
@@ -79,7 +76,7 @@ export function addCompletion(
       const replies = bash
         ? bashReplies(program, line, piece)
         : candidatesFor(program, plainWords(words));
-      output.out((await replies).map((one) => `${one}\n`).join(''));
-      report(EXIT_OK);
+      actions.output.out((await replies).map((one) => `${one}\n`).join(''));
+      actions.report(EXIT_OK);
     });
 }

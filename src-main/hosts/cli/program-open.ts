@@ -1,7 +1,7 @@
 /** Defines `raftdeck open` and the --snapshot flag of `raftdeck keys`. */
 import { type Command, Option } from 'commander';
+import type { Actions } from './actions.ts';
 import { DATA_DIR_HELP, folder, nonEmpty } from './options.ts';
-import type { Output } from './output/output.ts';
 import { UsageError } from './output/output.ts';
 
 const FILE_HELP = "a snapshot or a member's database, also in a .gz, .zip or .tar.gz file";
@@ -19,7 +19,7 @@ export function noSandboxOption(): Option {
   return new Option('--no-sandbox', "run Electron without Chromium's sandbox, which is less safe");
 }
 
-export function addOpen(program: Command, output: Output, report: (code: number) => void): void {
+export function addOpen(program: Command, actions: Actions): void {
   program
     .command('open')
     .description('open a snapshot or a failed test in the app, read-only')
@@ -28,10 +28,7 @@ export function addOpen(program: Command, output: Output, report: (code: number)
     .option('--data-dir <dir>', DATA_DIR_HELP, folder)
     .addOption(noSandboxOption())
     .allowExcessArguments(false)
-    .action(async (file: string, options: { dataDir?: string; entry?: string }) => {
-      const { openSnapshot } = await import('./open.ts');
-      report(await openSnapshot(file, options, output));
-    });
+    .action(actions.load(async () => (await import('./open.ts')).openSnapshot));
 }
 
 /** Adds --snapshot to those of the named subcommands that do not define it themselves. */

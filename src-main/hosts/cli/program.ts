@@ -3,11 +3,10 @@ import type { Command } from 'commander';
 import { Option } from 'commander';
 import { manualFile } from '#services/app/manual-file.ts';
 import { DEFAULT_NODES, MAX_NODES } from '#supervisor/limits.ts';
-import type { AppOptions } from './app.ts';
+import { Actions } from './actions.ts';
 import { addBackup } from './backup/program.ts';
 import { addClusterOptions } from './clusters/cluster-options.ts';
 import { addClusters, addNodes } from './clusters/program.ts';
-import type { UpOptions } from './clusters/up.ts';
 import { addConnections } from './connections/program.ts';
 import { applyConventions } from './conventions.ts';
 import { addDoctor } from './doctor/program.ts';
@@ -117,8 +116,9 @@ export function buildProgram(
   };
   // A named command starts faster without the others. Help, completion and a misspelled name need all of them.
   const named = Object.entries(definitions).find(([name]) => name === args[0])?.[1];
+  const actions = new Actions(output, report);
   for (const add of named ? [named] : [...Object.values(definitions), addCompletion]) {
-    add(program, output, report);
+    add(program, actions);
   }
   // `run` handles this command before the parser is built. It is listed here only for the help.
   program
@@ -133,12 +133,7 @@ function isNoCommand(arg: string | undefined): boolean {
   return arg === undefined || arg.startsWith('-');
 }
 
-function addApp(
-  program: Command,
-  output: Output,
-  report: (exitCode: number) => void,
-  isDefault: boolean,
-): void {
+function addApp(program: Command, actions: Actions, isDefault: boolean): void {
   program
     .command('app', { isDefault })
     .description('open the app (default)')
@@ -147,13 +142,10 @@ function addApp(
     .option('--download-electron', 'try again to download Electron after a failure')
     .allowExcessArguments(false)
     .addHelpText('after', APP_EXAMPLES)
-    .action(async (options: AppOptions) => {
-      const { runApp } = await import('./app.ts');
-      report(await runApp(options, output));
-    });
+    .action(actions.load(async () => (await import('./app.ts')).runApp));
 }
 
-function addServe(program: Command, output: Output, report: (exitCode: number) => void): void {
+function addServe(program: Command, actions: Actions): void {
   program
     .command('serve')
     .description('serve the app to a browser on this machine')
@@ -166,13 +158,10 @@ function addServe(program: Command, output: Output, report: (exitCode: number) =
     .option('--data-dir <dir>', DATA_DIR_HELP, folder)
     .allowExcessArguments(false)
     .addHelpText('after', SERVE_EXAMPLES)
-    .action(async (options: { port?: number; open: boolean; dataDir?: string }) => {
-      const { runServe } = await import('./serve.ts');
-      report(await runServe(options, output));
-    });
+    .action(actions.load(async () => (await import('./serve.ts')).runServe));
 }
 
-function addUp(program: Command, output: Output, report: (exitCode: number) => void): void {
+function addUp(program: Command, actions: Actions): void {
   const upDataDir = 'data folder (default: "up" inside the data folder of the app)';
   const command = program
     .command('up')
@@ -194,10 +183,7 @@ function addUp(program: Command, output: Output, report: (exitCode: number) => v
     .allowExcessArguments(false)
     .addHelpText('after', UP_EXAMPLES);
   addClusterOptions(command);
-  command.action(async (options: UpOptions) => {
-    const { runUp } = await import('./clusters/up.ts');
-    report(await runUp(options, output));
-  });
+  command.action(actions.load(async () => (await import('./clusters/up.ts')).runUp));
 }
 
 /** Returns the command that shows the help of the innermost command that the arguments name. */

@@ -1,7 +1,7 @@
 /** Defines the flags of `raftdeck backup`. */
 import { type Command, Option } from 'commander';
+import type { Actions } from '../actions.ts';
 import { addSelection, folder, integer, severalNonEmpty } from '../options.ts';
-import type { Output } from '../output/output.ts';
 import type { BackupFlags } from './backup.ts';
 
 const DEFAULT_TIMEOUT_SECONDS = 3_600;
@@ -24,7 +24,7 @@ Examples:
 
 Exit codes: 0 success, 1 no backup was made, 2 invalid usage, 3 backup made with a warning.`;
 
-export function addBackup(program: Command, output: Output, report: (code: number) => void): void {
+export function addBackup(program: Command, actions: Actions): void {
   const node = new Option('--node <member>', 'save exactly this member, by name or ID; repeatable')
     .argParser<string[]>(severalNonEmpty)
     .conflicts(['keep', 'every', 'checkHistory', 'acceptNewHistory']);
@@ -56,9 +56,9 @@ export function addBackup(program: Command, output: Output, report: (code: numbe
     .action(async (flags: BackupFlags) => {
       if (flags.node !== undefined) {
         const { backUpMembers } = await import('./member-backup.ts');
-        return report(await backUpMembers(flags.node, flags, output));
+        return actions.report(await backUpMembers(flags.node, flags, actions.output));
       }
       const { runBackup } = await import('./backup.ts');
-      report(await runBackup(flags, output));
+      actions.report(await runBackup(flags, actions.output));
     });
 }

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { expandHome } from '#base/fs/home.ts';
 import { DEFAULT_NODES } from '#supervisor/limits.ts';
-import type { RecoverOptions } from '../backup/recover.ts';
+import type { Actions } from '../actions.ts';
 import {
   addCredentials,
   addTimeouts,
@@ -15,21 +15,10 @@ import {
   nonEmpty,
   severalNonEmpty,
 } from '../options.ts';
-import type { Output } from '../output/output.ts';
 import { entryOption } from '../program-open.ts';
-import type { StatusOptions } from '../status/cluster-status.ts';
 import { addClusterOptions, changeableOptions, seedOptions } from './cluster-options.ts';
-import type {
-  CommonOptions,
-  CreateOptions,
-  ListOptions,
-  NodeVerb,
-  RemoveOptions,
-  SnapshotOptions,
-  StartOptions,
-} from './clusters.ts';
+import type { CommonOptions, CreateOptions, NodeVerb } from './clusters.ts';
 import type { SecureOptions } from './security.ts';
-import type { ResetOptions, SetOptions } from './setup.ts';
 
 const CLUSTERS_HELP = `
 These commands manage the same clusters as the app. If the app is open, it runs the command and
@@ -66,14 +55,7 @@ const NODE_VERBS: Record<NodeVerb, string> = {
   resume: 'resume a paused node',
 };
 
-type Report = (exitCode: number) => void;
-
-export function addClusters(
-  program: Command,
-  output: Output,
-  report: Report,
-  listsByDefault: boolean,
-): void {
+export function addClusters(program: Command, actions: Actions, listsByDefault: boolean): void {
   const clusters = program
     .command('clusters')
     .description('list, create, start, stop and back up local clusters')
@@ -82,64 +64,51 @@ export function addClusters(
   common(clusters.command('list', { isDefault: listsByDefault }))
     .description('list the local clusters and running test clusters (default)')
     .option('--all', 'also list saved remote connections')
-    .action(async (options: ListOptions) => {
-      report(await (await load()).listClusters(options, output));
-    });
+    .action(actions.load(async () => (await load()).listClusters));
   addTimeouts(addCredentials(common(clusters.command('status'))))
     .description('show the nodes and the findings of a cluster')
     .argument('[cluster]', 'id or name of a local or remote cluster')
     .option('--endpoints <list>', 'comma-separated addresses of any etcd', nonEmpty)
-    .action(async (cluster: string | undefined, options: StatusOptions) => {
-      const { showClusterStatus } = await import('../status/cluster-status.ts');
-      report(await showClusterStatus(cluster, options, output));
-    });
+    .action(
+      actions.load(async () => (await import('../status/cluster-status.ts')).showClusterStatus),
+    );
   common(clusters.command('start'))
     .description('start the stopped nodes and wait for a leader')
     .argument('<cluster>', CLUSTER_HELP)
     .option('--other-ports', 'move nodes to free ports if theirs are in use')
     .addOption(clientHostOption())
-    .action(async (cluster: string, options: StartOptions) => {
-      report(await (await load()).startCluster(cluster, options, output));
-    });
+    .action(actions.load(async () => (await load()).startCluster));
   common(clusters.command('stop'))
     .description('stop all nodes and keep their data')
     .argument('<cluster>', CLUSTER_HELP)
-    .action(async (cluster: string, options: CommonOptions) => {
-      report(await (await load()).stopCluster(cluster, options, output));
-    });
+    .action(actions.load(async () => (await load()).stopCluster));
   common(clusters.command('remove'))
     .description('remove a cluster and delete its data')
     .argument('<cluster>', CLUSTER_HELP)
     .option('-y, --yes', 'confirm without a prompt')
     .option('--keep-data', 'keep the data files of the nodes')
-    .action(async (cluster: string, options: RemoveOptions) => {
-      report(await (await load()).removeCluster(cluster, options, output));
-    });
+    .action(actions.load(async () => (await load()).removeCluster));
   common(clusters.command('recover'))
     .description('keep one node after a permanent loss of the quorum')
     .argument('<cluster>', CLUSTER_HELP)
     .option('--node <name>', 'the node to keep (default: the running node with the newest data)')
     .option('-y, --yes', 'confirm without a prompt')
-    .action(async (cluster: string, options: RecoverOptions) => {
-      report(await (await import('../backup/recover.ts')).recoverCluster(cluster, options, output));
-    });
-  addMakers(clusters, output, report);
-  addSetup(clusters, output, report);
-  addSecurity(clusters, output, report);
-  addLeasePause(clusters, output, report);
+    .action(actions.load(async () => (await import('../backup/recover.ts')).recoverCluster));
+  addMakers(clusters, actions);
+  addSetup(clusters, actions);
+  addSecurity(clusters, actions);
+  addLeasePause(clusters, actions);
 }
 
 /** Adds the commands that change the settings and replace the data of an existing cluster. */
-function addSetup(clusters: Command, output: Output, report: Report): void {
+function addSetup(clusters: Command, actions: Actions): void {
   const set = common(clusters.command('set'))
     .description('show or change the port, quota and flags; the nodes restart and keep their data')
     .argument('<cluster>', CLUSTER_HELP);
   for (const option of changeableOptions()) set.addOption(option);
   set
     .option('--remove-flag <name>', 'stop passing this flag; repeatable', severalNonEmpty)
-    .action(async (cluster: string, options: SetOptions) => {
-      report(await (await import('./setup.ts')).setCluster(cluster, options, output));
-    });
+    .action(actions.load(async () => (await import('./setup.ts')).setCluster));
   const reset = common(clusters.command('reset'))
     .description("replace all data with the cluster's seed, another file or nothing")
     .argument('<cluster>', CLUSTER_HELP);
@@ -152,12 +121,10 @@ function addSetup(clusters: Command, output: Output, report: Report): void {
       "keep a snapshot's revision and history; running watchers then miss changes",
     )
     .option('-y, --yes', 'confirm without a prompt')
-    .action(async (cluster: string, options: ResetOptions) => {
-      report(await (await import('./setup.ts')).resetCluster(cluster, options, output));
-    });
+    .action(actions.load(async () => (await import('./setup.ts')).resetCluster));
 }
 
-function addLeasePause(clusters: Command, output: Output, report: Report): void {
+function addLeasePause(clusters: Command, actions: Actions): void {
   const verbs = {
     'pause-leases': 'let programs keep their leases at breakpoints',
     'resume-leases': 'let leases expire again, each after its full TTL',
@@ -168,13 +135,15 @@ function addLeasePause(clusters: Command, output: Output, report: Report): void 
       .argument('<cluster>', `${CLUSTER_HELP}, or "up" for that of raftdeck up`)
       .action(async (cluster: string, options: CommonOptions) => {
         const { pauseLeases } = await import('./pause-leases.ts');
-        report(await pauseLeases(cluster, verb === 'pause-leases', options, output));
+        actions.report(
+          await pauseLeases(cluster, verb === 'pause-leases', options, actions.output),
+        );
       });
   }
 }
 
 /** Adds the commands that enable and disable TLS and authentication on an existing cluster. */
-function addSecurity(clusters: Command, output: Output, report: Report): void {
+function addSecurity(clusters: Command, actions: Actions): void {
   const verbs = {
     secure: 'enable TLS, and authentication with the user root',
     unsecure: 'disable TLS and authentication',
@@ -186,20 +155,18 @@ function addSecurity(clusters: Command, output: Output, report: Report): void {
       .option('-y, --yes', 'confirm; without it, only show what would happen')
       .action(async (cluster: string, options: SecureOptions) => {
         const { setSecure } = await import('./security.ts');
-        report(await setSecure(cluster, verb === 'secure', options, output));
+        actions.report(await setSecure(cluster, verb === 'secure', options, actions.output));
       });
   }
 }
 
 /** Adds the commands that create a cluster and save a snapshot. */
-function addMakers(clusters: Command, output: Output, report: Report): void {
+function addMakers(clusters: Command, actions: Actions): void {
   const load = () => import('./clusters.ts');
   addClusterOptions(maker(clusters.command('create')))
     .description('create a cluster and start it')
     .argument('<name>', 'name of the cluster')
-    .action(async (name: string, options: CreateOptions) => {
-      report(await (await load()).createCluster(name, options, output));
-    });
+    .action(actions.load(async () => (await load()).createCluster));
   const seed = 'the snapshot is the seed of the new cluster; add other keys with "keys import"';
   const databaseUrl = 'a snapshot cannot be restored into a database; use "keys copy"';
   const rejected = { seed, seedFormat: seed, seedEncoding: seed, databaseUrl };
@@ -210,19 +177,19 @@ function addMakers(clusters: Command, output: Output, report: Report): void {
     .addOption(entryOption())
     .action(async (file: string, name: string, options: CreateOptions) => {
       const restoreFrom = resolve(expandHome(file));
-      report(await (await load()).createCluster(name, { ...options, restoreFrom }, output));
+      actions.report(
+        await (await load()).createCluster(name, { ...options, restoreFrom }, actions.output),
+      );
     });
   addCredentials(common(clusters.command('snapshot')))
     .description('save a snapshot of a cluster to a new file')
     .argument('<cluster>', CLUSTER_HELP)
     .argument('<file>', 'the file to create; it must not exist')
     .option('--node <name>', 'member to take the snapshot from (default: a follower)')
-    .action(async (cluster: string, file: string, options: SnapshotOptions) => {
-      report(await (await load()).saveSnapshot(cluster, file, options, output));
-    });
+    .action(actions.load(async () => (await load()).saveSnapshot));
 }
 
-export function addNodes(program: Command, output: Output, report: Report): void {
+export function addNodes(program: Command, actions: Actions): void {
   const nodes = program
     .command('nodes')
     .description('start, stop, kill, pause and resume individual nodes of a local cluster')
@@ -234,7 +201,7 @@ export function addNodes(program: Command, output: Output, report: Report): void
       .argument('<node>', 'name of the node, e.g. n1')
       .action(async (cluster: string, node: string, options: CommonOptions) => {
         const { actOnNode } = await import('./clusters.ts');
-        report(await actOnNode(verb as NodeVerb, cluster, node, options, output));
+        actions.report(await actOnNode(verb as NodeVerb, cluster, node, options, actions.output));
       });
   }
 }

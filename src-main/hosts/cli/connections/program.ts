@@ -1,5 +1,6 @@
 /** Defines the subcommands and flags of `raftdeck connections`. */
 import { type Command, Option } from 'commander';
+import type { Actions } from '../actions.ts';
 import {
   addCredentials,
   addresses,
@@ -10,9 +11,6 @@ import {
   nonEmpty,
   severalNonEmpty,
 } from '../options.ts';
-import type { Output } from '../output/output.ts';
-import type { CommonFlags, ExportFlags, RemoveFlags } from './commands.ts';
-import type { SaveFlags } from './save.ts';
 
 const HELP = `
 A password comes from --password-file, ETCDCTL_PASSWORD or a prompt, and the passphrase of a key from
@@ -28,14 +26,7 @@ Examples:
 
 const CLUSTER_HELP = 'id or name of a saved connection';
 
-type Report = (exitCode: number) => void;
-
-export function addConnections(
-  program: Command,
-  output: Output,
-  report: Report,
-  listsByDefault: boolean,
-): void {
+export function addConnections(program: Command, actions: Actions, listsByDefault: boolean): void {
   const connections = program
     .command('connections')
     .description('save, change, test and remove connections to remote clusters')
@@ -43,42 +34,34 @@ export function addConnections(
   const load = () => import('./commands.ts');
   common(connections.command('list', { isDefault: listsByDefault }))
     .description('list the saved connections, without contacting them (default)')
-    .action(async (flags: CommonFlags) => report(await (await load()).list(flags, output)));
-  addEditors(connections, output, report);
+    .action(actions.load(async () => (await load()).list));
+  addEditors(connections, actions);
   common(connections.command('test'))
     .description('test each address of a connection; exit with 1 if one fails')
     .argument('<cluster>', CLUSTER_HELP)
-    .action(async (name: string, flags: CommonFlags) => {
-      report(await (await load()).test(name, flags, output));
-    });
+    .action(actions.load(async () => (await load()).test));
   common(connections.command('remove'))
     .description('remove a connection with its secrets and undo data; the cluster is not changed')
     .argument('<cluster>', CLUSTER_HELP)
     .option('-y, --yes', 'confirm without a prompt')
     .option('--confirm <name>', CONFIRM_HELP)
-    .action(async (name: string, flags: RemoveFlags) => {
-      report(await (await load()).remove(name, flags, output));
-    });
+    .action(actions.load(async () => (await load()).remove));
   common(connections.command('export'))
     .description('export all connections, without secrets')
     .option('-o, --output <file>', 'a new file (default: standard output)', nonEmpty)
-    .action(async (flags: ExportFlags) => report(await (await load()).exportAll(flags, output)));
+    .action(actions.load(async () => (await load()).exportAll));
   common(connections.command('import'))
     .description('add the connections in an exported file')
     .argument('[file]', 'the file (default: standard input)', nonEmpty)
-    .action(async (file: string | undefined, flags: CommonFlags) => {
-      report(await (await load()).importAll(file, flags, output));
-    });
+    .action(actions.load(async () => (await load()).importAll));
 }
 
-function addEditors(connections: Command, output: Output, report: Report): void {
+function addEditors(connections: Command, actions: Actions): void {
   const load = () => import('./save.ts');
   addSettings(connections.command('add'))
     .description('test a connection and save it')
     .argument('<name>', 'name of the connection', nonEmpty)
-    .action(async (name: string, flags: SaveFlags) => {
-      report(await (await load()).add(name, flags, output));
-    });
+    .action(actions.load(async () => (await load()).add));
   addSettings(connections.command('edit'))
     .description('change the given settings of a connection, and keep the others')
     .argument('<cluster>', CLUSTER_HELP)
@@ -97,9 +80,7 @@ function addEditors(connections: Command, output: Output, report: Report): void 
       ]),
     )
     .option('--confirm <name>', CONFIRM_HELP)
-    .action(async (name: string, flags: SaveFlags) => {
-      report(await (await load()).edit(name, flags, output));
-    });
+    .action(actions.load(async () => (await load()).edit));
 }
 
 export function addSettings(command: Command): Command {

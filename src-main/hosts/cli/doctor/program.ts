@@ -1,8 +1,8 @@
 /** Defines the flags of `raftdeck doctor`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { DEPLOYMENT_IDS } from '#contract/diagnosis/deployments.ts';
+import type { Actions } from '../actions.ts';
 import { addresses, addSelection, folder, nonEmpty } from '../options.ts';
-import type { Output } from '../output/output.ts';
 import type { DoctorFlags } from './doctor.ts';
 import type { OfflineFlags } from './offline.ts';
 
@@ -35,7 +35,7 @@ export function deploymentOption(description: string): Option {
   return new Option('--deployment <kind>', description).choices(DEPLOYMENT_IDS);
 }
 
-export function addDoctor(program: Command, output: Output, report: (code: number) => void): void {
+export function addDoctor(program: Command, actions: Actions): void {
   const command = program
     .command('doctor')
     .description('examine a cluster, and name the cause of each problem')
@@ -71,9 +71,9 @@ export function addDoctor(program: Command, output: Output, report: (code: numbe
     .action(async (flags: DoctorFlags & OfflineFlags) => {
       if (flags.log !== undefined || flags.memberDir !== undefined) {
         const { runOffline } = await import('./offline.ts');
-        return report(await runOffline(flags, output));
+        return actions.report(await runOffline(flags, actions.output));
       }
       const { runDoctor } = await import('./doctor.ts');
-      report(await runDoctor(flags, output));
+      actions.report(await runDoctor(flags, actions.output));
     });
 }

@@ -1,9 +1,7 @@
 /** Defines the flags of `raftdeck keys changes` and `keys revert`. */
 import { type Command, InvalidArgumentError } from 'commander';
+import type { Actions } from '../actions.ts';
 import { durationMs, integer, nonEmpty, severalNonEmpty } from '../options.ts';
-import type { Output } from '../output/output.ts';
-import type { ChangesFlags } from './changes/changes.ts';
-import type { RevertFlags } from './changes/revert.ts';
 
 const CHANGES_HELP = `
 A line has the revision, its time if the app was following the cluster, the event, the key and what
@@ -29,10 +27,8 @@ Examples:
   raftdeck keys revert 4121..4282 --prefix /routes/ --deleted
   raftdeck keys changes --rev 4121..4282 | grep -v tenant-7/ | raftdeck keys revert -`;
 
-type Report = (exitCode: number) => void;
-
 /** `command` already has the flags that select a cluster. */
-export function addChanges(command: Command, output: Output, report: Report): void {
+export function addChanges(command: Command, actions: Actions): void {
   filtered(command)
     .description('list the changes of a cluster, newest first')
     .argument('[prefix]', 'only keys with this prefix')
@@ -49,14 +45,11 @@ export function addChanges(command: Command, output: Output, report: Report): vo
     .option('--per-key', 'print one line for each key of a transaction, as in a pipe')
     .option('--skip-forbidden', 'leave out the keys that the user may not read')
     .addHelpText('after', CHANGES_HELP)
-    .action(async (prefix: string | undefined, flags: ChangesFlags) => {
-      const { listChanges } = await import('./changes/changes.ts');
-      report(await listChanges(prefix, flags, output));
-    });
+    .action(actions.load(async () => (await import('./changes/changes.ts')).listChanges));
 }
 
 /** `command` already has the flags that select a cluster. */
-export function addRevert(command: Command, output: Output, report: Report): void {
+export function addRevert(command: Command, actions: Actions): void {
   filtered(command)
     .description('revert the changes of some revisions')
     .argument(
@@ -74,10 +67,7 @@ export function addRevert(command: Command, output: Output, report: Report): voi
     .option('--dry-run', 'show what would change, without writing')
     .option('-y, --yes', 'revert without prompting')
     .addHelpText('after', REVERT_HELP)
-    .action(async (args: string[], flags: RevertFlags) => {
-      const { revertChanges } = await import('./changes/revert.ts');
-      report(await revertChanges(args, flags, output));
-    });
+    .action(actions.load(async () => (await import('./changes/revert.ts')).revertChanges));
 }
 
 /** Adds the flags that both commands pass to the listing. */

@@ -1,9 +1,8 @@
 /** Defines `raftdeck keys diff`, and the flags that it shares with `copy` and `import`. */
 import { type Command, Option } from 'commander';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
+import type { Actions } from '../actions.ts';
 import { integer, nonEmpty, severalNonEmpty } from '../options.ts';
-import type { Output } from '../output/output.ts';
-import type { DiffFlags } from './diff.ts';
 
 const DIFF_HELP = `
 Prints one line for each key that differs: - only on the first side, + only on the second,
@@ -22,7 +21,7 @@ Exit codes: 0 no differences, 1 differences, 2 failure, unreadable keys or inval
 const revision = integer(0, Number.MAX_SAFE_INTEGER);
 
 /** `command` already has the flags of the first cluster. */
-export function defineDiff(command: Command, output: Output, report: (code: number) => void): void {
+export function defineDiff(command: Command, actions: Actions): void {
   const file = new Option('--file <file>', 'compare an importable file, or - for stdin');
   const snapshot = new Option('--to-snapshot <file>', 'read the second side from a snapshot');
   withSecondCluster(command)
@@ -42,10 +41,7 @@ export function defineDiff(command: Command, output: Output, report: (code: numb
     .addOption(file.argParser(nonEmpty).conflicts(['snapshot', 'rev']));
   withFileFormat(command)
     .addHelpText('after', DIFF_HELP)
-    .action(async (prefix: string | undefined, flags: DiffFlags) => {
-      const { diffKeys } = await import('./diff.ts');
-      report(await diffKeys(prefix, flags, output));
-    });
+    .action(actions.load(async () => (await import('./diff.ts')).diffKeys));
 }
 
 export function withFileFormat(command: Command): Command {

@@ -1,8 +1,7 @@
 /** Defines the flags of `raftdeck keys manifests`. */
 import type { Command } from 'commander';
+import type { Actions } from '../actions.ts';
 import { integer, nonEmpty } from '../options.ts';
-import type { Output } from '../output/output.ts';
-import type { ManifestFlags } from './manifests.ts';
 
 const HELP = `
 Without --rev, a deleted namespace, kind or object is exported as it was before its deletion.
@@ -13,11 +12,7 @@ Examples:
   raftdeck keys manifests --namespace shop --kind Deployment --name web -o web.yaml`;
 
 /** `command` already has the flags that select a cluster. */
-export function addManifests(
-  command: Command,
-  output: Output,
-  report: (exitCode: number) => void,
-): void {
+export function addManifests(command: Command, actions: Actions): void {
   command
     .description('export Kubernetes objects as YAML for kubectl')
     .argument('[keys...]', 'full keys')
@@ -39,8 +34,5 @@ export function addManifests(
     .option('--encryption-config <file>', "the API server's EncryptionConfiguration", nonEmpty)
     .option('-o, --output <file>', 'a new file with mode 0600 (default: stdout)', nonEmpty)
     .addHelpText('after', HELP)
-    .action(async (args: string[], flags: ManifestFlags) => {
-      const { exportManifests } = await import('./manifests.ts');
-      report(await exportManifests(args, flags, output));
-    });
+    .action(actions.load(async () => (await import('./manifests.ts')).exportManifests));
 }

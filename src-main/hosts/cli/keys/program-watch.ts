@@ -1,11 +1,10 @@
 /** Defines the flags of `raftdeck keys watch`. */
 import { type Command, Option } from 'commander';
 import { assert } from '#base/assert.ts';
+import type { Actions } from '../actions.ts';
 import { integer, nonEmpty } from '../options.ts';
-import type { Output } from '../output/output.ts';
 import { StrictCommand } from '../strict-command.ts';
 import { decoding } from './decode-options.ts';
-import type { WatchFlags } from './watch.ts';
 
 const HELP = `
 Prints PUT or DELETE, the key and the value of each change, as etcdctl does. It reconnects without
@@ -22,7 +21,7 @@ Examples:
   raftdeck keys watch --prefix /app/ --resume app.position -- ./reload.sh`;
 
 /** `command` already has the flags that select a cluster and its keys. */
-export function addWatch(command: Command, output: Output, report: (code: number) => void): void {
+export function addWatch(command: Command, actions: Actions): void {
   const resume = new Option('--resume <file>', 'record the position in this file, and start there');
   assert(command instanceof StrictCommand, 'every command is strict');
   decoding(command.allowProgram())
@@ -34,8 +33,5 @@ export function addWatch(command: Command, output: Output, report: (code: number
     .addOption(new Option('--prev-kv', 'also print the previous value').conflicts('diff'))
     .option('--no-prev-kv', 'with --json, download no previous values, and omit the lease fields')
     .addHelpText('after', HELP)
-    .action(async (args: string[], flags: WatchFlags) => {
-      const { watchKeys } = await import('./watch.ts');
-      report(await watchKeys(args, flags, output));
-    });
+    .action(actions.load(async () => (await import('./watch.ts')).watchKeys));
 }

@@ -4,25 +4,18 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { EXPORT_FORMATS } from '#contract/keys/file-formats.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
 import { MAX_USAGE_ENTRIES, USAGE_ORDERS } from '#contract/storage/usage.ts';
+import type { Actions } from '../actions.ts';
 import { addConnection, ESCAPES_HELP, integer, nonEmpty, severalNonEmpty } from '../options.ts';
-import { type Output, UsageError } from '../output/output.ts';
+import { UsageError } from '../output/output.ts';
 import { addSnapshotFlag } from '../program-open.ts';
 import type { BulkFlags, RenameFlags } from './bulk/bulk-commands.ts';
-import type { OperationFlags } from './bulk/operations.ts';
 import { decoding } from './decode-options.ts';
-import type { ExportFlags } from './export.ts';
-import type { ImportFlags } from './files.ts';
-import type { HistoryFlags, RestoreFlags } from './history.ts';
-import type { ListFlags } from './list-lines.ts';
 import { addChanges, addRevert } from './program-changes.ts';
 import { defineDiff, withFileFormat, withSecondCluster } from './program-diff.ts';
 import { addManifests } from './program-manifests.ts';
 import { addWatch } from './program-watch.ts';
-import type { PutFlags } from './put.ts';
 import type { GetFlags } from './read.ts';
 import type { Piece } from './scope.ts';
-import type { SearchFlags } from './search.ts';
-import type { UsageFlags } from './usage.ts';
 
 const KEYS_HELP = `
 Without --cluster or --endpoints, commands use the only saved cluster. They also read etcdctl's
@@ -58,18 +51,16 @@ const NEVER_PROMPTING = ['put', 'restore', 'copy', 'move', 'lease', 'undo', 'res
 const revision = integer(0, Number.MAX_SAFE_INTEGER);
 const count = integer(1, Number.MAX_SAFE_INTEGER);
 
-type Report = (exitCode: number) => void;
-
 /** `name` is the subcommand that will run, if that is known. */
-export function addKeys(program: Command, output: Output, report: Report, name?: string): void {
+export function addKeys(program: Command, actions: Actions, name?: string): void {
   const keys = program
     .command('keys')
     .description('read, write, watch, copy, move, delete, export and restore keys in any cluster')
     .addHelpText('after', KEYS_HELP);
   // The commands that scripts repeat start faster without the others.
-  if (name === 'get' || name === 'list') addReaders(keys, output, report);
-  else if (name === 'put') addWriters(keys, output, report);
-  else addAll(keys, output, report);
+  if (name === 'get' || name === 'list') addReaders(keys, actions);
+  else if (name === 'put') addWriters(keys, actions);
+  else addAll(keys, actions);
   for (const command of keys.commands.filter((one) => NEVER_PROMPTING.includes(one.name()))) {
     command.option('-y, --yes', 'has no effect, because this command does not prompt');
   }
@@ -77,20 +68,20 @@ export function addKeys(program: Command, output: Output, report: Report, name?:
   addSnapshotFlag(keys, ['list', 'get', 'search', 'history', 'export', 'usage', 'manifests']);
 }
 
-function addAll(keys: Command, output: Output, report: Report): void {
-  addReaders(keys, output, report);
-  addChanges(prefixed(common(keys.command('changes'))), output, report);
-  defineDiff(prefixed(common(keys.command('diff'))), output, report);
-  addWatch(scoped(common(keys.command('watch'))), output, report);
-  addWriters(keys, output, report);
-  addRevert(common(keys.command('revert')), output, report);
-  addMany(keys, output, report);
-  addFiles(keys, output, report);
-  addManifests(common(keys.command('manifests')), output, report);
-  addOperations(keys, output, report);
+function addAll(keys: Command, actions: Actions): void {
+  addReaders(keys, actions);
+  addChanges(prefixed(common(keys.command('changes'))), actions);
+  defineDiff(prefixed(common(keys.command('diff'))), actions);
+  addWatch(scoped(common(keys.command('watch'))), actions);
+  addWriters(keys, actions);
+  addRevert(common(keys.command('revert')), actions);
+  addMany(keys, actions);
+  addFiles(keys, actions);
+  addManifests(common(keys.command('manifests')), actions);
+  addOperations(keys, actions);
 }
 
-function addReaders(keys: Command, output: Output, report: Report): void {
+function addReaders(keys: Command, actions: Actions): void {
   ranged(prefixed(common(keys.command('list'))))
     .description('list keys in sorted order')
     .argument('[prefix]', PREFIX_HELP)
@@ -109,9 +100,7 @@ function addReaders(keys: Command, output: Output, report: Report): void {
         .implies({ oneLevel: true }),
     )
     .option('--no-counts', 'with --one-level --json, do not read each folder to count its keys')
-    .action(async (prefix: string | undefined, flags: ListFlags) => {
-      report(await (await import('./list.ts')).listKeys(prefix, flags, output));
-    });
+    .action(actions.load(async () => (await import('./list.ts')).listKeys));
   decoding(common(keys.command('get')))
     .description('print the value of a key')
     .argument('<key>', KEY_HELP)
@@ -123,11 +112,11 @@ function addReaders(keys: Command, output: Output, report: Report): void {
     .action(async (key: string, flags: GetFlags & { prefix?: true }) => {
       if (flags.prefix) {
         const { getPrefix } = await import('./get-prefix.ts');
-        return report(await getPrefix(key, flags, output));
+        return actions.report(await getPrefix(key, flags, actions.output));
       }
       if (key === '')
         throw new UsageError('the key must not be empty', 'check for an unset variable');
-      report(await (await import('./read.ts')).getKey(key, flags, output));
+      actions.report(await (await import('./read.ts')).getKey(key, flags, actions.output));
     });
   decoding(ranged(prefixed(common(keys.command('search')))))
     .description('find keys that contain a text')
@@ -142,27 +131,19 @@ function addReaders(keys: Command, output: Output, report: Report): void {
       ),
     )
     .option('--rev <revision>', 'read at this revision', revision)
-    .action(async (text: string, prefix: string | undefined, flags: SearchFlags) => {
-      report(await (await import('./search.ts')).searchKeys(text, prefix, flags, output));
-    });
+    .action(actions.load(async () => (await import('./search.ts')).searchKeys));
   decoding(common(keys.command('history')))
     .description('list the versions of a key, newest first')
     .argument('<key>', KEY_HELP, nonEmpty)
     .option('--limit <n>', 'maximum number of versions (default: 20)', count)
-    .action(async (key: string, flags: HistoryFlags) => {
-      const { keyHistory } = await import('./history.ts');
-      report(await keyHistory(key, flags, output));
-    });
+    .action(actions.load(async () => (await import('./history.ts')).keyHistory));
   prefixed(common(keys.command('usage')))
     .description('rank prefixes and keys by the size of all their retained versions')
     .argument('[prefix]', PREFIX_HELP)
     .addOption(new Option('--sort <order>', 'ranking (default: bytes)').choices(USAGE_ORDERS))
     .option('--limit <n>', 'rows per table (default: 20)', integer(1, MAX_USAGE_ENTRIES))
     .option('--dry-run', 'show what the scan would read')
-    .action(async (prefix: string | undefined, flags: UsageFlags) => {
-      const { keyUsage } = await import('./usage.ts');
-      report(await keyUsage(prefix, flags, output));
-    });
+    .action(actions.load(async () => (await import('./usage.ts')).keyUsage));
 }
 
 function withIncludeLeased(command: Command): Command {
@@ -172,7 +153,7 @@ function withIncludeLeased(command: Command): Command {
   );
 }
 
-function addWriters(keys: Command, output: Output, report: Report): void {
+function addWriters(keys: Command, actions: Actions): void {
   common(keys.command('put'))
     .description('write a key')
     .argument('<key>', KEY_HELP, nonEmpty)
@@ -192,10 +173,7 @@ function addWriters(keys: Command, output: Output, report: Report): void {
       'write only if the mod revision matches; 0 means that the key must not exist',
       revision,
     )
-    .action(async (key: string, value: string | undefined, flags: PutFlags) => {
-      const { putKey } = await import('./put.ts');
-      report(await putKey(key, value, flags, output));
-    });
+    .action(actions.load(async () => (await import('./put.ts')).putKey));
   withIncludeLeased(common(keys.command('restore')))
     .description('restore a deleted key or an older value')
     .argument('<key>', KEY_HELP, nonEmpty)
@@ -205,13 +183,10 @@ function addWriters(keys: Command, output: Output, report: Report): void {
       revision,
     )
     .option('--dry-run', DRY_RUN_HELP)
-    .action(async (key: string, flags: RestoreFlags) => {
-      const { restoreKey } = await import('./history.ts');
-      report(await restoreKey(key, flags, output));
-    });
+    .action(actions.load(async () => (await import('./history.ts')).restoreKey));
 }
 
-function addMany(keys: Command, output: Output, report: Report): void {
+function addMany(keys: Command, actions: Actions): void {
   const load = () => import('./bulk/bulk-commands.ts');
   for (const kind of ['copy', 'move'] as const) {
     const command = many(keys.command(kind));
@@ -222,7 +197,7 @@ function addMany(keys: Command, output: Output, report: Report): void {
       .option('--from <prefix>', 'the prefix that --to replaces (default: the given prefix or key)')
       .option('--overwrite', 'replace existing keys')
       .action(async (args: string[], flags: RenameFlags) => {
-        report(await (await load()).renameKeys(kind, args, flags, output));
+        actions.report(await (await load()).renameKeys(kind, args, flags, actions.output));
       });
     if (isCopy) {
       withIncludeLeased(command)
@@ -244,16 +219,14 @@ function addMany(keys: Command, output: Output, report: Report): void {
         const hint = 'use --start KEY --end KEY for a range, or keys delete for two keys';
         throw new UsageError('etcdctl reads two keys as a range, and Raftdeck does not', hint);
       }
-      report(await (await load()).deleteKeys(args, flags, output));
+      actions.report(await (await load()).deleteKeys(args, flags, actions.output));
     });
   many(keys.command('lease').argument('<id>', 'a lease id, or "none"', lease))
     .description('attach keys to a lease, or detach them')
-    .action(async (id: string | null, args: string[], flags: BulkFlags) => {
-      report(await (await load()).leaseKeys(id, args, flags, output));
-    });
+    .action(actions.load(async () => (await load()).leaseKeys));
 }
 
-function addFiles(keys: Command, output: Output, report: Report): void {
+function addFiles(keys: Command, actions: Actions): void {
   const load = () => import('./files.ts');
   const exported = new Option(
     '--format <format>',
@@ -268,10 +241,7 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     )
     .addOption(exported.choices(EXPORT_FORMATS))
     .option('--rev <revision>', 'read at this revision', revision)
-    .action(async (args: string[], flags: ExportFlags) => {
-      const { exportKeys } = await import('./export.ts');
-      report(await exportKeys(args, flags, output));
-    });
+    .action(actions.load(async () => (await import('./export.ts')).exportKeys));
   withIncludeLeased(withFileFormat(common(keys.command('import'))))
     .description('import keys from a file')
     .argument(
@@ -299,47 +269,35 @@ function addFiles(keys: Command, output: Output, report: Report): void {
     )
     .option('-y, --yes', 'run --delete without prompting')
     .option('--dry-run', DRY_RUN_HELP)
-    .action(async (file: string | undefined, flags: ImportFlags) => {
-      report(await (await load()).importKeys(file, flags, output));
-    });
+    .action(actions.load(async () => (await load()).importKeys));
 }
 
-function addOperations(keys: Command, output: Output, report: Report): void {
+function addOperations(keys: Command, actions: Actions): void {
   const load = () => import('./bulk/operations.ts');
   common(keys.command('operations'))
     .description('list bulk operations')
     .option('--edits', 'also list the changes to single keys that were made in the app')
     .argument('[id]', 'list the keys that this operation skipped')
-    .action(async (id: string | undefined, flags: OperationFlags) => {
-      report(await (await load()).listOperations(id, flags, output));
-    });
+    .action(actions.load(async () => (await load()).listOperations));
   common(keys.command('cancel'))
     .description('cancel the running operation; it can be resumed')
     .argument('[id]', 'cancel only if this operation is the running one')
-    .action(async (id: string | undefined, flags: OperationFlags) => {
-      report(await (await load()).cancelOperation(id, flags, output));
-    });
+    .action(actions.load(async () => (await load()).cancelOperation));
   withIncludeLeased(common(keys.command('undo')))
     .description('undo a bulk operation or an edit')
     .option('--dry-run', DRY_RUN_HELP)
     .option('--no-download', NO_DOWNLOAD_HELP)
     .argument('<id>', OPERATION_HELP)
-    .action(async (id: string, flags: OperationFlags) => {
-      report(await (await load()).undoOperation(id, flags, output));
-    });
+    .action(actions.load(async () => (await load()).undoOperation));
   common(keys.command('resume'))
     .description('resume an interrupted operation')
     .option('--no-download', NO_DOWNLOAD_HELP)
     .argument('<id>', OPERATION_HELP)
-    .action(async (id: string, flags: OperationFlags) => {
-      report(await (await load()).resumeOperation(id, flags, output));
-    });
+    .action(actions.load(async () => (await load()).resumeOperation));
   common(keys.command('forget'))
     .description('delete an operation and its undo data')
     .argument('<id>', OPERATION_HELP)
-    .action(async (id: string, flags: OperationFlags) => {
-      report(await (await load()).forgetOperation(id, flags, output));
-    });
+    .action(actions.load(async () => (await load()).forgetOperation));
 }
 
 /** Adds the flags that select a cluster, its credentials and the output format. */

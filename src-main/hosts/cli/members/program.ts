@@ -1,11 +1,9 @@
 /** Defines the flags of `raftdeck members`. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { parsePeerUrls } from '#contract/members/peer-url.ts';
+import type { Actions } from '../actions.ts';
 import { deploymentOption } from '../doctor/program.ts';
 import { addConnection, addSelection, nonEmpty } from '../options.ts';
-import type { Output } from '../output/output.ts';
-import type { StatusFlags } from '../status/status.ts';
-import type { MemberFlags } from './members.ts';
 
 const MEMBER_HELP = 'name, ID or peer URL of the member';
 const FORCE_HELP = 'proceed although the quorum may be lost';
@@ -45,7 +43,7 @@ const MOVE_HELP = `
 Examples:
   raftdeck members move-leader etcd-2 --cluster prod`;
 
-export function addMembers(program: Command, output: Output, report: (code: number) => void): void {
+export function addMembers(program: Command, actions: Actions): void {
   const members = program
     .command('members')
     .description(
@@ -56,44 +54,35 @@ export function addMembers(program: Command, output: Output, report: (code: numb
       .description(description)
       .option('--json', 'print the result as one line of JSON')
       .addHelpText('after', help);
-  const onMember =
-    (name: 'promoteMember' | 'removeMember' | 'updateMember' | 'moveLeader') =>
-    async (member: string, flags: MemberFlags) =>
-      report(await (await import('./members.ts'))[name](member, flags, output));
+  const load = () => import('./members.ts');
   addSelection(members.command('list'))
     .description('list the members, as raftdeck status does')
     .option('--json', 'print one line of JSON per member')
-    .action(async (flags: StatusFlags) => {
-      const { listMembers } = await import('../status/status.ts');
-      report(await listMembers(flags, output));
-    });
+    .action(actions.load(async () => (await import('../status/status.ts')).listMembers));
   define('add', 'add a member as a learner', ADD_HELP)
     .option('--peer-urls <list>', 'comma-separated peer URLs of the new member', peerUrls)
     .option('--name <name>', 'its name in the printed settings (default: a new name)', memberName)
     .addOption(deploymentOption('print the settings in the form that this deployment stores'))
     .option('--force', FORCE_HELP)
-    .action(async (flags: MemberFlags) => {
-      const { addMember } = await import('./members.ts');
-      report(await addMember(flags, output));
-    });
+    .action(actions.load(async () => (await load()).addMember));
   define('promote', 'make a learner a voting member', PROMOTE_HELP)
     .argument('<member>', MEMBER_HELP, nonEmpty)
     .option('--force', FORCE_HELP)
-    .action(onMember('promoteMember'));
+    .action(actions.load(async () => (await load()).promoteMember));
   define('remove', 'remove a member permanently', REMOVE_HELP)
     .argument('<member>', MEMBER_HELP, nonEmpty)
     .option('-y, --yes', 'confirm without a prompt')
     .option('--force', 'proceed although the quorum or the right data may be lost')
     .option('--prepared', "the member is not stale, or doctor's restarts are done")
-    .action(onMember('removeMember'));
+    .action(actions.load(async () => (await load()).removeMember));
   define('update', "change a member's peer URLs", UPDATE_HELP)
     .argument('<member>', MEMBER_HELP, nonEmpty)
     .requiredOption('--peer-urls <list>', 'comma-separated new peer URLs', peerUrls)
     .option('--force', FORCE_HELP)
-    .action(onMember('updateMember'));
+    .action(actions.load(async () => (await load()).updateMember));
   define('move-leader', 'make a member the leader', MOVE_HELP)
     .argument('<member>', MEMBER_HELP, nonEmpty)
-    .action(onMember('moveLeader'));
+    .action(actions.load(async () => (await load()).moveLeader));
 }
 
 function peerUrls(value: string): string[] {

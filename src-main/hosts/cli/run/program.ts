@@ -2,11 +2,9 @@
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 import { DEFAULT_SLOW_MS, FAILURES, MAX_SLOW_MS, NODE_ACTIONS } from '#contract/raft/failures.ts';
 import { MAX_NODES } from '#supervisor/limits.ts';
+import type { Actions } from '../actions.ts';
 import { addClusterOptions } from '../clusters/cluster-options.ts';
-import type { FaultName, FaultOptions } from '../clusters/fault.ts';
 import { CONFIRM_HELP, DATA_DIR_HELP, durationMs, folder, integer, nonEmpty } from '../options.ts';
-import type { Output } from '../output/output.ts';
-import type { RunOptions } from './run.ts';
 
 const RUN_HELP = `
 The command finds the cluster in ETCDCTL_ENDPOINTS and ETCD_ENDPOINTS. It is started directly,
@@ -63,7 +61,7 @@ function delay(text: string): number {
   throw new InvalidArgumentError(`It must be at most ${MAX_SLOW_MS / 1_000}s.`);
 }
 
-export function addRun(program: Command, output: Output, report: (exitCode: number) => void): void {
+export function addRun(program: Command, actions: Actions): void {
   const run = program
     .command('run')
     .description('run a command with a fresh temporary cluster')
@@ -79,10 +77,7 @@ export function addRun(program: Command, output: Output, report: (exitCode: numb
     .option('--data-dir <dir>', 'data folder of the app that lists the cluster', folder)
     .passThroughOptions()
     .addHelpText('after', RUN_HELP)
-    .action(async (command: string, args: string[], options: RunOptions) => {
-      const { runCommand } = await import('./run.ts');
-      report(await runCommand(command, args, options, output));
-    });
+    .action(actions.load(async () => (await import('./run.ts')).runCommand));
   const faults = [...FAILURES, ...NODE_ACTIONS, 'happened', 'heal'];
   program
     .command('fault')
@@ -100,8 +95,5 @@ export function addRun(program: Command, output: Output, report: (exitCode: numb
     .option('--json', 'print one line of JSON')
     .allowExcessArguments(false)
     .addHelpText('after', FAULT_HELP)
-    .action(async (name: FaultName, cluster: string | undefined, options: FaultOptions) => {
-      const { runFault } = await import('../clusters/fault.ts');
-      report(await runFault(name, cluster, options, output));
-    });
+    .action(actions.load(async () => (await import('../clusters/fault.ts')).runFault));
 }

@@ -1,8 +1,7 @@
 /** Defines the flags of `raftdeck status`. */
 import type { Command } from 'commander';
+import type { Actions } from '../actions.ts';
 import { addSelection, nonEmpty } from '../options.ts';
-import type { Output } from '../output/output.ts';
-import type { StatusFlags } from './status.ts';
 
 const STATUS_HELP = `
 If no flag or variable selects a cluster and several are saved, it prints one line for each.
@@ -18,15 +17,12 @@ Examples:
 Exit codes: 0 the cluster serves writes, as far as this user can see; 1 it does not, or it cannot
 be reached or logged in to, or only a learner responds; 2 invalid usage.`;
 
-export function addStatus(program: Command, output: Output, report: (code: number) => void): void {
+export function addStatus(program: Command, actions: Actions): void {
   addSelection(program.command('status'))
     .description('show the health, the members and the alarms of any cluster')
     .argument('[name]', 'the same as --cluster', nonEmpty)
     .option('--all-members', 'also exit with 1 unless every member responds and works')
     .option('--json', 'print one line of JSON')
     .addHelpText('after', STATUS_HELP)
-    .action(async (cluster: string | undefined, flags: StatusFlags) => {
-      const { showStatus } = await import('./status.ts');
-      report(await showStatus(cluster, flags, output));
-    });
+    .action(actions.load(async () => (await import('./status.ts')).showStatus));
 }

@@ -1,12 +1,8 @@
 /** Defines the flags of `raftdeck storage`. */
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 import type { AlarmType } from '#contract/storage/storage.ts';
+import type { Actions } from '../actions.ts';
 import { addConnection, integer, severalNonEmpty } from '../options.ts';
-import type { Output } from '../output/output.ts';
-import type { DefragmentFlags } from './defragment.ts';
-import type { DisarmFlags } from './disarm.ts';
-import type { GrowthFlags } from './growth.ts';
-import type { ReclaimFlags } from './reclaim.ts';
 
 const RECLAIM_HELP = `
 Compaction deletes the history and cannot be undone. Members are defragmented one at a time, the
@@ -48,7 +44,7 @@ const YES_HELP = 'confirm without a prompt';
 const DRY_RUN_HELP = 'show the steps, without writing';
 const JSON_HELP = 'print the result as one line of JSON';
 
-export function addStorage(program: Command, output: Output, report: (code: number) => void): void {
+export function addStorage(program: Command, actions: Actions): void {
   const storage = program
     .command('storage')
     .description('find what is growing, free space, and disarm alarms');
@@ -57,10 +53,7 @@ export function addStorage(program: Command, output: Output, report: (code: numb
     .description('show the keys and prefixes that receive the most bytes per second')
     .option('--json', JSON_HELP)
     .addHelpText('after', GROWTH_HELP)
-    .action(async (flags: GrowthFlags) => {
-      const { showGrowth } = await import('./growth.ts');
-      report(await showGrowth(flags, output));
-    });
+    .action(actions.load(async () => (await import('./growth.ts')).showGrowth));
   addConnection(storage.command('reclaim'))
     .description('compact the history, defragment each member, and disarm the NOSPACE alarm')
     .option('--keep-revisions <n>', 'keep the history of the last n revisions', revisions, 0)
@@ -69,10 +62,7 @@ export function addStorage(program: Command, output: Output, report: (code: numb
     .option('--force', 'proceed without a spare member, or with an unchecked one')
     .option('--json', JSON_HELP)
     .addHelpText('after', RECLAIM_HELP)
-    .action(async (flags: ReclaimFlags) => {
-      const { reclaimStorage } = await import('./reclaim.ts');
-      report(await reclaimStorage(flags, output));
-    });
+    .action(actions.load(async () => (await import('./reclaim.ts')).reclaimStorage));
   addConnection(storage.command('defragment'))
     .description('defragment each member in turn, and keep the history')
     .option('--node <member>', 'only this member, by name or ID; repeatable', severalNonEmpty)
@@ -81,10 +71,7 @@ export function addStorage(program: Command, output: Output, report: (code: numb
     .option('--force', 'proceed without a spare member')
     .option('--json', JSON_HELP)
     .addHelpText('after', DEFRAGMENT_HELP)
-    .action(async (flags: DefragmentFlags) => {
-      const { defragmentStorage } = await import('./defragment.ts');
-      report(await defragmentStorage(flags, output));
-    });
+    .action(actions.load(async () => (await import('./defragment.ts')).defragmentStorage));
   const alarm = new Argument('<alarm>', 'the alarm to disarm').choices(['nospace', 'corrupt']);
   addConnection(storage.command('disarm'))
     .description('disarm one alarm, after checking that its cause is gone')
@@ -92,10 +79,7 @@ export function addStorage(program: Command, output: Output, report: (code: numb
     .option('--force', 'proceed if a member cannot be checked')
     .option('--json', JSON_HELP)
     .addHelpText('after', DISARM_HELP)
-    .action(async (type: AlarmType, flags: DisarmFlags) => {
-      const { disarmAlarm } = await import('./disarm.ts');
-      report(await disarmAlarm(type, flags, output));
-    });
+    .action(actions.load(async () => (await import('./disarm.ts')).disarmAlarm));
 }
 
 /** Also accepts capitals, in which etcd prints the alarms. */

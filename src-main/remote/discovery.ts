@@ -2,9 +2,9 @@
 
 import type { SrvRecord } from 'node:dns';
 import { resolveSrv } from 'node:dns/promises';
-import { CodedError, errorMessage } from '#base/errors.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { remoteMessage } from '#messages/remote.ts';
+import { failure } from './failure.ts';
 
 export type LookUp = (name: string) => Promise<SrvRecord[]>;
 
@@ -29,9 +29,11 @@ export async function discover(
     return inOrder.map((record) => `${scheme}://${record.name.replace(/\.$/, '')}:${record.port}`);
   }
   const names = SERVICES.map(({ service }) => `_${service}${ending}._tcp`).join(', ');
-  throw new CodedError<ContractErrorCode>('NotFound', remoteMessage('noSrvRecords', { domain }), {
-    hint: remoteMessage('noSrvRecordsHint', { names }),
-  });
+  throw failure(
+    'NotFound',
+    remoteMessage('noSrvRecords', { domain }),
+    remoteMessage('noSrvRecordsHint', { names }),
+  );
 }
 
 async function recordsOf(name: string, lookUp: LookUp): Promise<SrvRecord[]> {
@@ -39,9 +41,6 @@ async function recordsOf(name: string, lookUp: LookUp): Promise<SrvRecord[]> {
     return await lookUp(name);
   } catch (error) {
     if (error instanceof Error && 'code' in error && NO_RECORDS.has(error.code)) return [];
-    throw new CodedError<ContractErrorCode>(
-      'Unavailable',
-      remoteMessage('dnsFailed', { cause: errorMessage(error) }),
-    );
+    throw failure('Unavailable', remoteMessage('dnsFailed', { cause: errorMessage(error) }));
   }
 }

@@ -1,8 +1,7 @@
 import { posix } from 'node:path';
-import { CodedError } from '#base/errors.ts';
 import { readAddress, readSocket, type SocketAddress } from '#contract/clusters/address.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import { remoteMessage } from '#messages/remote.ts';
+import { failure } from './failure.ts';
 
 /** The size of sun_path on Linux, without its terminator. Node would silently truncate a longer path. */
 const MAX_SOCKET_PATH_BYTES = 107;
@@ -21,10 +20,7 @@ export function parseEndpoint(text: string): Endpoint {
   if (socket !== null) return socketEndpoint(socket);
   const found = readAddress(text);
   if (found === null) {
-    throw new CodedError<ContractErrorCode>(
-      'InvalidArgument',
-      remoteMessage('invalidEndpoint', { text }),
-    );
+    throw failure('InvalidArgument', remoteMessage('invalidEndpoint', { text }));
   }
   const { scheme, address } = found;
   return { url: `${scheme ?? 'http'}://${address}`, address, secure: scheme === 'https' };
@@ -38,7 +34,7 @@ function socketEndpoint({ path, isSecure }: SocketAddress): Endpoint {
       max: MAX_SOCKET_PATH_BYTES,
     });
     const hint = remoteMessage('socketPathTooLongHint');
-    throw new CodedError<ContractErrorCode>('InvalidArgument', message, { hint });
+    throw failure('InvalidArgument', message, hint);
   }
   return { url: `${isSecure ? 'unixs' : 'unix'}://${address}`, address, secure: isSecure };
 }

@@ -2,7 +2,6 @@ import type { ClientDuplexStream } from '@grpc/grpc-js';
 import { type Clock, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { CodedError } from '#base/errors.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import {
   type LeaseKeepAliveRequest,
@@ -12,6 +11,7 @@ import {
 import type { EndpointChannel } from './channel.ts';
 import type { EtcdConnection } from './connection.ts';
 import { toRemoteError } from './errors.ts';
+import { failure } from './failure.ts';
 import { Backoff, FAIL_OVER_MS } from './retry-policy.ts';
 
 type KeepAliveStream = ClientDuplexStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>;
@@ -38,7 +38,7 @@ export async function renewOnce(
   timeoutMs = 5_000,
 ): Promise<number> {
   const channels = connection.candidates();
-  let last: unknown = new CodedError<ContractErrorCode>('Unavailable', remoteMessage('noEndpoint'));
+  let last: unknown = failure('Unavailable', remoteMessage('noEndpoint'));
   const attempts = [...channels, ...channels.slice(-1)];
   for (const [i, channel] of attempts.entries()) {
     const context = { endpoint: channel.endpoint.address, method: 'LeaseKeepAlive' };
@@ -48,7 +48,7 @@ export async function renewOnce(
       const attemptMs = connection.allowingForDistance(isLast ? timeoutMs : FAIL_OVER_MS);
       const { TTL } = await renew(channel, stream, id, attemptMs);
       if (TTL > 0) return TTL;
-      throw new CodedError<ContractErrorCode>('NotFound', remoteMessage('leaseGone'));
+      throw failure('NotFound', remoteMessage('leaseGone'));
     } catch (error) {
       if (error instanceof CodedError && error.code === 'NotFound') throw error;
       // A renewal is idempotent, so it is safe to retry after any outcome.
@@ -63,8 +63,7 @@ export async function renewOnce(
 
 function renew(channel: EndpointChannel, stream: KeepAliveStream, id: bigint, timeoutMs: number) {
   return new Promise<LeaseKeepAliveResponse>((resolve, reject) => {
-    const late = () =>
-      reject(new CodedError<ContractErrorCode>('Timeout', remoteMessage('renewalTimeout')));
+    const late = () => reject(failure('Timeout', remoteMessage('renewalTimeout')));
     const cancelTimer = channel.setDeadline(timeoutMs, late);
     const settle = (end: () => void) => {
       cancelTimer();
@@ -107,7 +106,7 @@ export class LeaseKeeper implements Disposable {
   add(id: bigint): void {
     if (this.#keptAlive.has(id)) return;
     if (this.#keptAlive.size >= MAX_KEPT_ALIVE) {
-      throw new CodedError<ContractErrorCode>(
+      throw failure(
         'FailedPrecondition',
         remoteMessage('tooManyLeases', { count: MAX_KEPT_ALIVE }),
       );

@@ -1,8 +1,9 @@
 /** Keeps a command away from an app of another version, whose calls and fields may differ. */
-import { CodedError } from '#base/errors.ts';
+import type { CodedError } from '#base/errors.ts';
 import { compareVersions, isNewer } from '#base/version.ts';
 import type { AppInfo } from '#contract/app/app.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import { type ContractClient, connectToApp, type WaitLimit } from '../control/client.ts';
 import { packageVersion } from './version.ts';
 
@@ -25,7 +26,7 @@ export function incompatibleApp(
   if (isAccepted) return null;
   const message = `Raftdeck ${version} is running on ${dataDir}, but this command is from ${own}`;
   const hint = isNewer(version, own) ? NEWER_APP_HINT : RESTART_HINTS[host];
-  return new CodedError('FailedPrecondition', message, { hint });
+  return failure('FailedPrecondition', message, hint);
 }
 
 /**

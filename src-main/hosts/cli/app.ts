@@ -1,6 +1,7 @@
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { CodedError, errorMessage } from '#base/errors.ts';
+import { failure } from '#remote/failure.ts';
 import { prepareDataDir } from '#supervisor/data-dir.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { ChildExit } from '#supervisor/launcher.ts';
@@ -131,7 +132,7 @@ async function runWindow(electronPath: string, attempt: Attempt): Promise<number
 /** Reports the crash of a window that had started. Returns the exit code that a shell would give it. */
 function reportCrash(exit: ChildExit, { log, output }: Attempt): number {
   const hint = `read ${log.path} for the cause; local nodes may still be running, and the next start adopts them`;
-  printError(output, new CodedError('Internal', `Electron ${describeExit(exit)}`, { hint }));
+  printError(output, failure('Internal', `Electron ${describeExit(exit)}`, hint));
   return exit.code ?? 128 + constants.signals[exit.signal ?? 'SIGKILL'];
 }
 

@@ -1,5 +1,6 @@
-import { CodedError } from '#base/errors.ts';
+import type { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 
 /** A time limit for a command. It starts at its first use, so that loading the program does not count. */
 export class Deadline {
@@ -23,6 +24,6 @@ export class Deadline {
   error(obstacle?: CodedError): CodedError<ContractErrorCode> {
     const late = `${this.#subject} did not finish within ${this.#limitMs / 1_000} s`;
     const message = obstacle === undefined ? late : `${late}, because ${obstacle.message}`;
-    return new CodedError('Timeout', message, { hint: obstacle?.hint ?? this.#hint });
+    return failure('Timeout', message, obstacle?.hint ?? this.#hint);
   }
 }

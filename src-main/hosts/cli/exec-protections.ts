@@ -2,10 +2,9 @@
  * Decides whether `raftdeck exec` may start its program. The program's requests cannot be checked, so any protection of
  * the cluster that the addresses lead to needs a confirmation.
  */
-import { CodedError } from '#base/errors.ts';
 import type { Identification } from '#contract/clusters/clusters.ts';
 import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summary.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import { withSharedFolder } from './data-folder.ts';
 import { shellQuote } from './environment.ts';
 import type { Output } from './output/output.ts';
@@ -105,5 +104,5 @@ function unconfirmed(message: string, name: string, ...advice: string[]): Error 
   const hint = [`to run the program anyway, add --confirm ${shellQuote(name)}`, ...advice].join(
     '; ',
   );
-  return new CodedError<ContractErrorCode>('Unconfirmed', message, { hint });
+  return failure('Unconfirmed', message, hint);
 }

@@ -1,9 +1,8 @@
 /** Implements `raftdeck exec`. */
 import { readFile, rm } from 'node:fs/promises';
-import { CodedError } from '#base/errors.ts';
 import type { ClientAccess } from '#contract/clusters/client-access.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import { checkIdentity, requireOwnConfirmation } from './exec-protections.ts';
 import { findMember, surveyMembers } from './find-member.ts';
 import type { Output } from './output/output.ts';
@@ -88,7 +87,7 @@ async function environmentOf(access: ClientAccess): Promise<NodeJS.ProcessEnv> {
   if (password === '') {
     const message = `the password of ${user?.name} is not known`;
     const hint = 'set ETCDCTL_PASSWORD, or log in to this cluster in the app';
-    throw new CodedError<ContractErrorCode>('Unauthenticated', message, { hint });
+    throw failure('Unauthenticated', message, hint);
   }
   // A child process does not receive the variables that are undefined.
   return {

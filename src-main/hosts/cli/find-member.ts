@@ -1,7 +1,6 @@
 /** Finds the member that a command names. */
-import { CodedError } from '#base/errors.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import { failure } from '#remote/failure.ts';
 import type { Target } from './target/cluster.ts';
 
 /** Probes every member, which needs no quorum. Throws the reason if none responds. */
@@ -22,7 +21,7 @@ export function findMember(nodes: readonly NodeView[], wanted: string): NodeView
 
 export function noSuchMember(nodes: readonly NodeView[], wanted: string): Error {
   const hint = membersHint(nodes);
-  return new CodedError<ContractErrorCode>('NotFound', `there is no member ${wanted}`, { hint });
+  return failure('NotFound', `there is no member ${wanted}`, hint);
 }
 
 /** Like `findMember`, but returns undefined for a member that is not listed. */
@@ -33,9 +32,7 @@ export function listedMember(nodes: readonly NodeView[], wanted: string): NodeVi
     ({ name, memberId, peerUrl }) => name === wanted || memberId === id || peerUrl === wanted,
   );
   if (other === undefined) return found;
-  throw new CodedError<ContractErrorCode>('InvalidArgument', `${wanted} matches two members`, {
-    hint: membersHint(nodes),
-  });
+  throw failure('InvalidArgument', `${wanted} matches two members`, membersHint(nodes));
 }
 
 function membersHint(nodes: readonly NodeView[]): string {

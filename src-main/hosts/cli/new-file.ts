@@ -2,11 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { type FileHandle, link, lstat, open, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { scoped } from '#base/disposable.ts';
-import { CodedError, errorMessage, isDiskFull, systemErrorCode } from '#base/errors.ts';
+import { errorMessage, isDiskFull, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, cleanUpSync } from '#base/fs/clean-up.ts';
 import { syncFolder } from '#base/fs/sync-folder.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import { beforeExit } from './shutdown.ts';
 
 const PARTIAL = '.partial';
@@ -45,7 +45,7 @@ export async function withNewFile<T>(
     if (!isDiskFull(error)) throw error;
     const message = `cannot write to ${path}: ${errorMessage(error)}`;
     const hint = 'the incomplete file was removed; free some space or choose another folder';
-    throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+    throw failure('FailedPrecondition', message, hint);
   }
 }
 
@@ -75,12 +75,10 @@ async function requireNewName(path: string): Promise<void> {
   });
   if (found === undefined) return;
   const hint = 'choose a new file name, or delete that file first';
-  throw new CodedError<ContractErrorCode>('AlreadyExists', `${path} already exists`, { hint });
+  throw failure('AlreadyExists', `${path} already exists`, hint);
 }
 
 function cannotCreate(path: string, reason: string): Error {
   const hint = 'choose a new file name in an existing folder';
-  return new CodedError<ContractErrorCode>('AlreadyExists', `cannot create ${path}: ${reason}`, {
-    hint,
-  });
+  return failure('AlreadyExists', `cannot create ${path}: ${reason}`, hint);
 }

@@ -1,8 +1,8 @@
 /** Prompts on the terminal. */
 import { closeSync, openSync } from 'node:fs';
 import { type Readable, Writable } from 'node:stream';
-import { CodedError } from '#base/errors.ts';
 import { succeeds } from '#base/or-else.ts';
+import { failure } from '#remote/failure.ts';
 import { type Output, UsageError } from './output/output.ts';
 import { cutItems } from './output/terminal.ts';
 
@@ -75,7 +75,7 @@ export async function requireConsent(
   const text = `${cutItems(plan, process.stderr)}${question} Continue? (yes/no) `;
   const response = await (followsInput ? promptOnTerminal : prompt)(text, output);
   if (!/^y(es)?$/i.test(response?.trim() ?? '')) {
-    throw new CodedError('Cancelled', 'nothing was changed');
+    throw failure('Cancelled', 'nothing was changed');
   }
 }
 

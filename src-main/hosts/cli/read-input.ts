@@ -1,5 +1,4 @@
-import { CodedError } from '#base/errors.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 
 /** Reads a stream into memory. Throws InvalidArgument as soon as it exceeds the limit, without reading the rest. */
 export async function readAtMost(
@@ -14,9 +13,7 @@ export async function readAtMost(
     size += bytes.length;
     if (size > maxBytes) {
       const message = `${name} is larger than the limit of ${maxBytes / 1024 ** 2} MiB`;
-      throw new CodedError<ContractErrorCode>('InvalidArgument', message, {
-        hint: 'check that this is the intended input',
-      });
+      throw failure('InvalidArgument', message, 'check that this is the intended input');
     }
     chunks.push(bytes);
   }

@@ -17,6 +17,7 @@ import { formatSize } from '#common/sizes.ts';
 import type { RecordingState, RequestRow } from '#contract/clients/rows.ts';
 import { clientsMessage } from '#messages/clients.ts';
 import { HTTP_ROUTES } from '#proto/etcd/http.ts';
+import { failure } from '#remote/failure.ts';
 import { requestJsonLine } from '#services/clients/json-lines.ts';
 import { matchesMethod } from '#services/clients/request-log.ts';
 import { type EscapeOptions, parseArgument } from './keys/escaping.ts';
@@ -107,8 +108,7 @@ async function follow(
       return true;
     return batch.completeUntilMs > stopAtMs();
   });
-  if (!isStopped)
-    throw new CodedError('Unavailable', 'the cluster was removed or the app has exited');
+  if (!isStopped) throw failure('Unavailable', 'the cluster was removed or the app has exited');
 }
 
 /** Throws if no node records and waiting cannot help, because silence would look like an idle cluster. */
@@ -125,7 +125,7 @@ function reportChanges(
     throw new CodedError(fatal.code, fatal.message, { hint: fatal.hint });
   }
   if (nodes.length === 0 && previous === undefined) {
-    throw new CodedError('Unavailable', 'no node of the cluster is running');
+    throw failure('Unavailable', 'no node of the cluster is running');
   }
   for (const { name, problem } of nodes) {
     const before = previous?.nodes.find((one) => one.name === name)?.problem;

@@ -1,10 +1,10 @@
 /** Names the step at which ssh failed: reaching the host, its key, the login, forwarding, or the port behind it. */
-import { CodedError } from '#base/errors.ts';
+import type { CodedError } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import { tunnelMessage } from '#messages/tunnels.ts';
 import { isSocketPath } from '../endpoint.ts';
+import { failure } from '../failure.ts';
 import { LoginRejected } from '../retry-policy.ts';
 import { PortUnreachable } from '../tunnels/tunnel.ts';
 
@@ -67,5 +67,5 @@ function rejected(message: Text, hint: Text): CodedError {
 }
 
 function failed(message: Text, hint: Text): CodedError {
-  return new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+  return failure('Unavailable', message, hint);
 }

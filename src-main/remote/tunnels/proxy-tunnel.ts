@@ -11,6 +11,7 @@ import type { ContractErrorCode } from '#contract/errors.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import { tunnelMessage } from '#messages/tunnels.ts';
 import { LoginGate } from '../connect/login-gate.ts';
+import { failure } from '../failure.ts';
 import { LoginRejected, SLOW_STEP_TIMEOUT_MS } from '../retry-policy.ts';
 import { TlsAgent } from '../tls/tls-agent.ts';
 import { clientTlsContext } from '../tls/tls-context.ts';
@@ -154,9 +155,9 @@ function parseProxy(text: string): URL {
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url !== null && /^(https?|socks(4a?|5h?)?):$/.test(url.protocol) && url.hostname !== '')
     return url;
-  throw new CodedError<ContractErrorCode>(
+  throw failure(
     'InvalidArgument',
     tunnelMessage('invalidProxy', { text: text.replace(/\/\/.*@/, '//…@') }),
-    { hint: tunnelMessage('invalidProxyHint') },
+    tunnelMessage('invalidProxyHint'),
   );
 }

@@ -4,6 +4,7 @@ import { CodedError } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { tunnelMessage } from '#messages/tunnels.ts';
+import { failure } from '../failure.ts';
 
 /** The tunnel works, but nothing accepts connections at the address behind it. */
 export class PortUnreachable extends CodedError<ContractErrorCode> {
@@ -16,7 +17,7 @@ export class PortUnreachable extends CodedError<ContractErrorCode> {
 export function socketNeedsSsh(path: string): Error {
   const message = tunnelMessage('socketNeedsSsh', { path });
   const hint = tunnelMessage('socketNeedsSshHint');
-  return new CodedError<ContractErrorCode>('InvalidArgument', message, { hint });
+  return failure('InvalidArgument', message, hint);
 }
 
 /** Reaches members that are not routable from this machine, through SSH, a proxy or Kubernetes. */

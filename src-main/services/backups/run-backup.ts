@@ -1,8 +1,6 @@
 /** Makes a backup for the UI by running `raftdeck backup`, so that it is verified and recorded like a scheduled one. */
 import { execFile } from 'node:child_process';
 import { isAbsolute, join } from 'node:path';
-import { CodedError } from '#base/errors.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import { clustersMessage } from '#messages/clusters.ts';
 import { nodeRuntimeEnvironment } from '#supervisor/node-runtime.ts';
 import { failure } from '../shared/errors.ts';
@@ -37,7 +35,7 @@ export async function runBackup({
   const errors = await runCommand([join(root, 'bin', 'raftdeck'), 'backup', ...flags]);
   const after = await readBackupRecord(file);
   if (JSON.stringify(after) === JSON.stringify(before)) {
-    throw new CodedError<ContractErrorCode>('Internal', errors);
+    throw failure('Internal', errors);
   }
   // The schedule form shows the recorded --keep, which a run without that flag clears.
   if (after.last?.keep === null && before.last?.keep) {

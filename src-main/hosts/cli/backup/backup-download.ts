@@ -1,7 +1,6 @@
 /** Chooses the member whose snapshot becomes the backup. */
-import { CodedError } from '#base/errors.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import type { BackupFolder } from '#services/backups/backup-folder.ts';
 import type { Target } from '../target/cluster.ts';
 import { type Download, flawOf, type SavedSnapshot, writeSnapshot } from './write-snapshot.ts';
@@ -50,7 +49,7 @@ export async function downloadBackup(
       .flatMap((one) => flawOf(one) ?? []);
     if (!best?.contents) {
       const hint = 'nothing was deleted; replace the member, or restore the last good backup';
-      throw new CodedError<ContractErrorCode>('FailedPrecondition', warnings.join('; '), { hint });
+      throw failure('FailedPrecondition', warnings.join('; '), hint);
     }
     const { revision, keys, permanentKeys } = best.contents;
     const atMs = Date.now();

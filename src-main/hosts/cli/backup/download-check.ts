@@ -1,10 +1,10 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { Worker } from 'node:worker_threads';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import type { CheckedSnapshot, DownloadState } from '#base/snapshot-reports.ts';
 import { untilAborted } from '#base/until-aborted.ts';
 import { startWorker } from '#base/worker.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import { nullIfDamaged, readerExited, unwrapReport } from '#services/snapshots/check.ts';
 import { verifyLength } from '#services/snapshots/checksum.ts';
 import { openFile } from '#services/snapshots/files.ts';
@@ -56,7 +56,7 @@ export class DownloadCheck {
     if (typeof report === 'string') throw readerExited(this.#path, report);
     if (report === null) {
       const message = 'the snapshot is corrupt: its checksum does not match';
-      throw new CodedError<ContractErrorCode>('Unavailable', message, { hint: 'try again' });
+      throw failure('Unavailable', message, 'try again');
     }
     const contents = await verifyLength(this.#file, this.#path)
       .then(() => unwrapReport<'checked'>(report.pages, this.#path).snapshot)

@@ -1,8 +1,7 @@
 import type { FileHandle } from 'node:fs/promises';
-import { CodedError } from '#base/errors.ts';
 import type { CheckedSnapshot } from '#base/snapshot-reports.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { SnapshotItem, SnapshotOrigin } from '#contract/storage/storage.ts';
+import { failure } from '#remote/failure.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { withNewFile } from '../new-file.ts';
 import { DownloadCheck } from './download-check.ts';
@@ -81,7 +80,7 @@ async function receive(
   await syncing;
   if (done !== undefined) return { node, done };
   const message = 'the snapshot is incomplete';
-  throw new CodedError<ContractErrorCode>('Unavailable', message, { hint: 'try again' });
+  throw failure('Unavailable', message, 'try again');
 }
 
 /** Returns the reason why a download is not a good backup, or null if it is good. */

@@ -1,11 +1,10 @@
 /** Reads the state of a cluster, and waits for it to start or to elect a leader. */
 
-import { CodedError } from '#base/errors.ts';
 import { isServed } from '#common/overview/served.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
+import { failure } from '#remote/failure.ts';
 import { describeOtherServer } from '#supervisor/node-state.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
@@ -93,7 +92,7 @@ export async function waitForStart(
   if (failures.length === 0) return overview;
   const message = `${overview.cluster.name} is running, but ${failures.join(', and ')}`;
   const hint = statusHint(client, name);
-  throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+  throw failure('Unavailable', message, hint);
 }
 
 /**
@@ -113,7 +112,7 @@ export async function waitForSecurity(
   }
   const message = `${name} is running, but the change of its TLS and authentication is not complete`;
   const hint = 'run this command again to resume the change';
-  throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+  throw failure('Unavailable', message, hint);
 }
 
 function statusHint(client: ContractClient, name: string): string {
@@ -151,7 +150,7 @@ async function waitForNodes(
   const displaced = displacedIn(overview);
   if (displaced === undefined) return overview;
   const { message, hint } = describeOtherServer(displaced);
-  throw new CodedError<ContractErrorCode>('PortInUse', message, { hint });
+  throw failure('PortInUse', message, hint);
 }
 
 /**
@@ -183,7 +182,7 @@ export async function leaderBy(
     ? 'gets no response from its database'
     : 'has no leader';
   const message = `${name} ${lack}${why}`;
-  throw new CodedError<ContractErrorCode>('NoLeader', message, { hint });
+  throw failure('NoLeader', message, hint);
 }
 
 /** Returns the first overview that satisfies `holds`, or the latest one after the timeout. */
@@ -201,10 +200,7 @@ export async function overviewWhere(
     return holds(overview) || performance.now() > deadlineMs;
   });
   if (last !== undefined) return last;
-  throw new CodedError<ContractErrorCode>(
-    'Unavailable',
-    'the app did not report the state of the cluster',
-  );
+  throw failure('Unavailable', 'the app did not report the state of the cluster');
 }
 
 function hasQuorum(overview: ClusterOverview): boolean {

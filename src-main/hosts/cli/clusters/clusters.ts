@@ -5,8 +5,8 @@ import { CodedError } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
 import { selectedBy } from '#common/clusters/names.ts';
 import type { CallInput } from '#contract/calls.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { failure } from '#remote/failure.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { flawOf, writeSnapshot } from '../backup/write-snapshot.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
@@ -117,7 +117,7 @@ export function stopCluster(
       const message = `${clusterId} is a temporary cluster, so stopping it would delete its data`;
       const command = suggest(['clusters', 'remove', cluster, '--yes'], dataDirFlag(client));
       const hint = `to stop and delete it, run: ${command}`;
-      throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+      throw failure('FailedPrecondition', message, hint);
     }
     warnOfUntold(await client.call('clusters.stop', { clusterId }), output);
     return overviewOf(client, clusterId);

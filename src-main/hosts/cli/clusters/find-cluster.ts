@@ -1,11 +1,10 @@
 /** Finds the cluster that a command names. */
 
-import { CodedError } from '#base/errors.ts';
 import { selectedBy } from '#common/clusters/names.ts';
 import { shownName } from '#common/escapes.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { shellQuote } from '../environment.ts';
 import { tlsNote } from '../status/health.ts';
@@ -24,7 +23,7 @@ export function requireLocal(found: ClusterSummary, client: ContractClient): Clu
   const direct = `, or etcdctl --endpoints ${found.endpoints.join(',')}`;
   const command = suggest(['keys', 'list', '--cluster', found.id], dataDirFlag(client));
   const hint = `Raftdeck does not run its nodes; use ${command}${found.via === undefined ? direct : ''}`;
-  throw new CodedError<ContractErrorCode>('Unsupported', message, { hint });
+  throw failure('Unsupported', message, hint);
 }
 
 /** Finds a cluster by its id or its name. Throws NotFound, or InvalidArgument if that is ambiguous. */
@@ -39,19 +38,17 @@ export function findCluster(clusters: readonly ClusterSummary[], wanted: string)
       .map(({ name }) => shownName(name));
     const others = remote.length === 0 ? '' : `; the remote clusters are ${remote.join(', ')}`;
     const hint = `raftdeck clusters lists the local clusters${others}`;
-    throw new CodedError<ContractErrorCode>('NotFound', `there is no cluster ${wanted}`, { hint });
+    throw failure('NotFound', `there is no cluster ${wanted}`, hint);
   }
   if (found.name !== wanted) {
     const message = `${wanted} is the id of ${found.name} and the name of another cluster`;
     const ids = named.map((cluster) => cluster.id).join(' or ');
     const hint = `use ${shellQuote(found.name)} for the first, or ${ids} for the other`;
-    throw new CodedError<ContractErrorCode>('InvalidArgument', message, { hint });
+    throw failure('InvalidArgument', message, hint);
   }
   const ids = named.map((cluster) => cluster.id).join(', ');
   const message = `${named.length} clusters are called ${wanted}`;
-  throw new CodedError<ContractErrorCode>('InvalidArgument', message, {
-    hint: `select one by its id: ${ids}`,
-  });
+  throw failure('InvalidArgument', message, `select one by its id: ${ids}`);
 }
 
 /** Returns a warning if other clusters have the name that selected `found`, or an empty string. */

@@ -4,7 +4,7 @@
  */
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CodedError } from '#base/errors.ts';
+import { failure } from '#remote/failure.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { dataDirKind, UP_FOLDER } from '#supervisor/data-dir.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
@@ -55,7 +55,7 @@ export async function findUp(
   if (await isUpFolder(dir)) {
     if (cluster === UP_CLUSTER) return dir;
     const hint = `the cluster of raftdeck up is called ${UP_CLUSTER}`;
-    throw new CodedError('NotFound', `there is no cluster ${cluster} in ${dir}`, { hint });
+    throw failure('NotFound', `there is no cluster ${cluster} in ${dir}`, hint);
   }
   const folder = join(dir, UP_FOLDER);
   if (cluster !== UP_CLUSTER || !(await isUpFolder(folder))) return undefined;

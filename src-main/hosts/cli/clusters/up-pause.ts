@@ -1,10 +1,10 @@
 /** The pause of lease expiry in the folder of `raftdeck up`, and what the commands print about a pause. */
 
 import { join } from 'node:path';
-import { CodedError } from '#base/errors.ts';
 import { leasePauseFile, setLeaseExpiryPaused } from '#base/lease-pause.ts';
 import { untoldWarning } from '#common/clusters/untold-warning.ts';
 import type { Withdrawal } from '#contract/clusters/lease-holders.ts';
+import { failure } from '#remote/failure.ts';
 import { UP_FOLDER } from '#supervisor/data-dir.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { ClusterDefinition } from '#supervisor/definition.ts';
@@ -15,7 +15,7 @@ import { dataDirFlag, suggest } from '../suggested-command.ts';
 export function pauseLeaseExpiryIn(folder: string, definition: ClusterDefinition | null): void {
   if (definition?.engine.kind === 'binary') {
     const hint = "use Raftdeck's own nodes, which are the default engine";
-    throw new CodedError('Unsupported', 'etcd cannot pause lease expiry', { hint });
+    throw failure('Unsupported', 'etcd cannot pause lease expiry', hint);
   }
   setLeaseExpiryPaused(leasePauseFile(folder), true);
 }

@@ -1,8 +1,8 @@
 /** Completes a connection to an etcd in Kubernetes, as the form does: it finds the pods and their credentials. */
-import { CodedError } from '#base/errors.ts';
 import type { KubeEtcd, ViaKubernetes } from '#contract/clusters/kubernetes.ts';
 import type { AccessInput, PemInput } from '#contract/clusters/profiles.ts';
 import { type SecretFile, writeSecretFile } from '#contract/clusters/secret-file.ts';
+import { failure } from '#remote/failure.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { shellQuote } from '../environment.ts';
 import { type Output, UsageError } from '../output/output.ts';
@@ -42,9 +42,11 @@ export async function findPods(
     const hint = `select one: ${matches.map(flagsOf).join('; or ')}`;
     throw new UsageError(`the context ${context} has ${matches.length} etcd clusters`, hint);
   }
-  throw new CodedError('NotFound', found.refused?.message ?? `found no etcd pods in ${context}`, {
-    hint: 'name the pods with --namespace, --selector and --endpoints',
-  });
+  throw failure(
+    'NotFound',
+    found.refused?.message ?? `found no etcd pods in ${context}`,
+    'name the pods with --namespace, --selector and --endpoints',
+  );
 }
 
 function flagsOf({ namespace, labels }: KubeEtcd): string {

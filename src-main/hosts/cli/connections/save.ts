@@ -1,13 +1,12 @@
 /** Implements `raftdeck connections add` and `edit`. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { CodedError } from '#base/errors.ts';
 import type { AccessInput, ProfileField, ProfileView } from '#contract/clusters/profiles.ts';
 import { readSecretFile } from '#contract/clusters/secret-file.ts';
 import type { SecretsState } from '#contract/clusters/secrets.ts';
 import { productOf } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import { withoutPassword } from '#services/clusters/connections/profile-access.ts';
 import { passphraseFromFile } from '#services/clusters/secrets/passphrase-file.ts';
 import type { ContractClient } from '../../control/client.ts';
@@ -147,9 +146,7 @@ async function requireFreeName(client: ContractClient, name: string): Promise<vo
   if (!clusters.some((one) => one.name === name.trim() || one.id === name.trim())) return;
   const command = suggest(['connections', 'edit', name], dataDirFlag(client));
   const hint = `choose another name, or change it: ${command}`;
-  throw new CodedError<ContractErrorCode>('AlreadyExists', `there is already a cluster ${name}`, {
-    hint,
-  });
+  throw failure('AlreadyExists', `there is already a cluster ${name}`, hint);
 }
 
 /** Resolves the names of --distinct-from, before anything is saved. Returns undefined without that flag. */
@@ -183,9 +180,7 @@ async function requireWorking(
   if (first !== undefined && !tests.some(({ ok }) => ok)) {
     const hint = [first.hint?.replace(/\.$/, ''), 'to save it anyway, add --no-test'];
     const message = `nothing was saved, because ${first.endpoint} failed: ${first.error}`;
-    throw new CodedError<ContractErrorCode>('Unavailable', message, {
-      hint: hint.filter(Boolean).join('; '),
-    });
+    throw failure('Unavailable', message, hint.filter(Boolean).join('; '));
   }
   for (const { endpoint, error } of tests)
     if (error) output.err(`Warning: ${endpoint}: ${error}\n`);

@@ -1,8 +1,7 @@
 /** Finds, describes and tests saved connections. */
-import { CodedError } from '#base/errors.ts';
 import type { AccessInput, EndpointTest, ProfileView, Via } from '#contract/clusters/profiles.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { findCluster } from '../clusters/find-cluster.ts';
 import { flagHint } from '../keys/bulk/reasons.ts';
@@ -23,12 +22,10 @@ export async function findSaved(client: ContractClient, wanted: string): Promise
   const clusters = await client.call('clusters.list', {});
   const cluster = findCluster(clusters, wanted);
   if (cluster.kind === 'remote') return withProfile(client, cluster, clusters);
-  throw new CodedError<ContractErrorCode>(
+  throw failure(
     'Unsupported',
     `${cluster.name} is a ${cluster.kind} cluster`,
-    {
-      hint: 'manage it with raftdeck clusters',
-    },
+    'manage it with raftdeck clusters',
   );
 }
 

@@ -3,8 +3,8 @@ import { systemClock } from '#base/clock.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
 import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
 import { countChecksRun, isProblem } from '#contract/diagnosis/findings.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
+import { failure } from '#remote/failure.ts';
 import { LagMeter } from '#services/diagnosis/collect/lag-meter.ts';
 import { listJson } from '../clusters/cluster-report.ts';
 import { EXIT_OK, type Output, printError } from '../output/output.ts';
@@ -108,9 +108,7 @@ function requireVerdict(
   const { cluster, nodes, diagnosis } = overview;
   if (cluster.server === 'kine' && cluster.health === 'healthy') {
     const message = `${cluster.name} is kine, which serves reads but reports nothing that doctor can examine`;
-    throw new CodedError<ContractErrorCode>('Unsupported', message, {
-      hint: "check its SQL database with that database's own tools",
-    });
+    throw failure('Unsupported', message, "check its SQL database with that database's own tools");
   }
   const problems = diagnosis.findings.filter(isProblem);
   const isExplained =
@@ -119,30 +117,31 @@ function requireVerdict(
       : problems.length > 0;
   if (cluster.health === 'healthy' || isExplained) return;
   const failed = nodes.find(({ error, reach }) => error !== null && reach === 'refuses');
-  if (failed?.error) throw new CodedError<ContractErrorCode>('Unauthenticated', failed.error);
+  if (failed?.error) throw failure('Unauthenticated', failed.error);
   if (cluster.wrongCluster !== undefined) {
     const { code, message, hint = '' } = cluster.wrongCluster;
     throw new CodedError(code, message, { hint });
   }
   const error = nodes.find((node) => node.error !== null)?.error;
   if (cluster.health === 'unreachable' && error) {
-    throw new CodedError<ContractErrorCode>('Unavailable', error, {
-      hint:
-        connectionHint ??
+    throw failure(
+      'Unavailable',
+      error,
+      connectionHint ??
         'check the address; if a member does not start, run: raftdeck doctor --log FILE',
-    });
+    );
   }
   if (isSeenThroughLearners(overview)) {
-    throw new CodedError<ContractErrorCode>('Unsupported', 'only a learner responds', {
-      hint: 'use the address of a voting member',
-    });
+    throw failure('Unsupported', 'only a learner responds', 'use the address of a voting member');
   }
   if (isOverloaded) {
     const message = `this machine is too busy to examine ${cluster.name}, whose state is unknown`;
-    throw new CodedError<ContractErrorCode>('Timeout', message, {
-      hint: 'run the command on another machine, or when the load is lower',
-    });
+    throw failure(
+      'Timeout',
+      message,
+      'run the command on another machine, or when the load is lower',
+    );
   }
   const message = `${cluster.name} is not healthy, but its state changed too often to name a cause`;
-  throw new CodedError<ContractErrorCode>('Timeout', message, { hint: 'run the command again' });
+  throw failure('Timeout', message, 'run the command again');
 }

@@ -3,6 +3,7 @@ import { type FileHandle, readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
 import type { CheckedDatabase } from '#base/snapshot-reports.ts';
+import { failure } from '#remote/failure.ts';
 import { checkDatabaseFile } from '#services/snapshots/check.ts';
 import { openFile } from '#services/snapshots/files.ts';
 import { decodeSnapFile, type Identity } from './member-dir-records.ts';
@@ -121,14 +122,18 @@ async function locate(path: string): Promise<{ file: string; walDir: string }> {
   const inMember = (dir: string) => ({ file: join(dir, 'snap', 'db'), walDir: join(dir, 'wal') });
   if ((await stat(path)).isFile()) {
     if (basename(path) === 'db') return { file: path, walDir: join(dirname(path), '..', 'wal') };
-    throw new CodedError('InvalidArgument', `${path} is a file, not a data folder`, {
-      hint: 'read a snapshot with `raftdeck keys list --snapshot`, and a log with --log',
-    });
+    throw failure(
+      'InvalidArgument',
+      `${path} is a file, not a data folder`,
+      'read a snapshot with `raftdeck keys list --snapshot`, and a log with --log',
+    );
   }
   if (await exists(join(path, NODE_MARKER))) {
-    throw new CodedError('Unsupported', `${path} belongs to a Raftdeck node, not to etcd`, {
-      hint: 'the node checks its data when it starts; `raftdeck clusters status` shows why it exited',
-    });
+    throw failure(
+      'Unsupported',
+      `${path} belongs to a Raftdeck node, not to etcd`,
+      'the node checks its data when it starts; `raftdeck clusters status` shows why it exited',
+    );
   }
   const candidates = [
     join(path, 'member'),
@@ -138,9 +143,11 @@ async function locate(path: string): Promise<{ file: string; walDir: string }> {
   for (const dir of candidates) {
     if ((await exists(join(dir, 'snap'))) || (await exists(join(dir, 'wal')))) return inMember(dir);
   }
-  throw new CodedError('NotFound', `${path} has no data of an etcd member`, {
-    hint: "give the folder of etcd's --data-dir, which contains the folder member, and check that its volume is mounted",
-  });
+  throw failure(
+    'NotFound',
+    `${path} has no data of an etcd member`,
+    "give the folder of etcd's --data-dir, which contains the folder member, and check that its volume is mounted",
+  );
 }
 
 /** Rejects if that is unknown, for example for lack of permission. */

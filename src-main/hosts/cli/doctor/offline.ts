@@ -10,6 +10,7 @@ import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
 import type { CauseId, LogReport, Verdict } from '#contract/startup/verdict.ts';
 import { startupMessage } from '#messages/startup.ts';
+import { failure } from '#remote/failure.ts';
 import { EXIT_OK, type Output, printError } from '../output/output.ts';
 import { severityOf, verdictJson, verdictText } from './log-report.ts';
 import { examineMemberDir, type MemberDir } from './member-dir.ts';
@@ -64,7 +65,7 @@ export async function runOffline(flags: OfflineFlags, output: Output): Promise<n
     deployment === null ? verdicts.flatMap(({ deploymentNote }) => deploymentNote ?? []) : [];
   const notes = [...new Set([...report.notes, ...hints].map(({ text }) => text))];
   if (findings.length === 0 && verdicts.length > 0) {
-    errors.push(new CodedError('NotFound', `${logName} shows no known cause`));
+    errors.push(failure('NotFound', `${logName} shows no known cause`));
   }
   const [error] = findings.length > 0 ? [] : errors;
   if (flags.json) {
@@ -108,7 +109,7 @@ async function readLog(path: string, name: string, output: Output): Promise<LogR
   });
   if (report.verdicts.length > 0) return report;
   const hint = report.notes.map(({ text }) => text).join(' ');
-  throw new CodedError('InvalidArgument', `${name} is not a readable log of etcd`, { hint });
+  throw failure('InvalidArgument', `${name} is not a readable log of etcd`, hint);
 }
 
 function logFinding(verdict: Verdict): OfflineFinding[] {

@@ -5,6 +5,7 @@ import { CodedError, errorMessage } from '#base/errors.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { type DecodedValue, MAX_SCHEMA_BYTES, type StoredValue } from '#contract/values/decoded.ts';
+import { failure } from '#remote/failure.ts';
 import { messageTypesOf, ValueDecoder } from '#services/values/value-decoder.ts';
 import { UsageError } from '../output/output.ts';
 import type { Target } from '../target/cluster.ts';
@@ -51,7 +52,7 @@ async function readSmallFile(path: string): Promise<Buffer> {
   );
   if (content.length <= MAX_SCHEMA_BYTES) return content;
   const hint = 'check that it is a schema or an EncryptionConfiguration';
-  throw new CodedError('TooLarge', `${path} is too large`, { hint });
+  throw failure('TooLarge', `${path} is too large`, hint);
 }
 
 /** Returns the decoded text, with a final line break. Throws if the value cannot be shown. */
@@ -61,12 +62,12 @@ export function requireText(decoded: DecodedValue, flags: DecodeFlags): string {
   if (encryption !== null && encryption.provider !== 'kms' && !flags.encryptionConfig) {
     const message = `the value is encrypted with the ${encryption.provider} key "${encryption.keyName}"`;
     const hint = "add --encryption-config with the API server's EncryptionConfiguration";
-    throw new CodedError('FailedPrecondition', message, { hint });
+    throw failure('FailedPrecondition', message, hint);
   }
   const reasons = problems.map(({ message }) => message).join('; ');
   const hint = isMasked ? 'add --reveal' : 'use --raw without --decode for the stored bytes';
   const what = encryption === null ? 'the value' : `the value (${decoded.title})`;
-  throw new CodedError('InvalidArgument', `cannot decode ${what}: ${reasons}`, { hint });
+  throw failure('InvalidArgument', `cannot decode ${what}: ${reasons}`, hint);
 }
 
 export function withNewline(text: string): string {

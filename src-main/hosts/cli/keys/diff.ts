@@ -1,11 +1,11 @@
 /** Implements `raftdeck keys diff`. */
 
 import { equalBytes } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
 import { shownName } from '#common/escapes.ts';
 import type { PrefixJoin } from '#common/keys/prefix-join.ts';
 import type { SideName, StorePosition } from '#contract/compare/compare.ts';
 import type { CompareKind } from '#contract/compare/kinds.ts';
+import { failure } from '#remote/failure.ts';
 import { withoutIgnored } from '#services/compare/ignored-fields.ts';
 import {
   type Difference,
@@ -173,7 +173,7 @@ function locate({ target, prefix }: Source): Promise<StorePosition> {
 function openSide({ target, prefix, revision: wanted }: Source, now: StorePosition): Side {
   if (wanted > now.revision) {
     const message = `there is no revision ${wanted} yet; the current revision is ${now.revision}`;
-    throw new CodedError('InvalidArgument', message);
+    throw failure('InvalidArgument', message);
   }
   const revision = wanted || now.revision;
   const side: Side = {

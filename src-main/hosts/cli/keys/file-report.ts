@@ -2,6 +2,7 @@
 import { CodedError, errorMessage } from '#base/errors.ts';
 import { shownName } from '#common/escapes.ts';
 import type { ImportEncoding, ImportFormat } from '#contract/keys/file-formats.ts';
+import { failure } from '#remote/failure.ts';
 import { questionText } from '#services/keys/files/detect/question-text.ts';
 import { describeFormat, notesOn } from '#services/keys/files/notes-text.ts';
 import type { ReadFile } from '#services/keys/files/read-file.ts';
@@ -39,7 +40,7 @@ export function reportReading(file: NamedFile, done: 'written' | 'compared', out
 }
 
 export function invalidFile(file: NamedFile, hint: string): CodedError {
-  return new CodedError('InvalidArgument', errorsOf(file), { hint });
+  return failure('InvalidArgument', errorsOf(file), hint);
 }
 
 export function errorsOf({ name = '-', faults, faultCount }: NamedFile): string {

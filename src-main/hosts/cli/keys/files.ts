@@ -1,6 +1,5 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { CodedError } from '#base/errors.ts';
 import { temporaryFile } from '#base/fs/temporary-file.ts';
 import {
   type ImportCheck,
@@ -9,6 +8,7 @@ import {
   MAX_IMPORT_CHUNK_BYTES,
 } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
+import { failure } from '#remote/failure.ts';
 import { explainFullDisk, writeAt } from '#services/snapshots/files.ts';
 import { EXIT_OK, type Output } from '../output/output.ts';
 import { requireConsent } from '../prompt.ts';
@@ -154,7 +154,7 @@ function requireImportable(
   if (folder && extra?.sibling) throw siblingError(extra.sibling, folder, flags);
   if (file.isCreateOnly && check.replaces > 0) {
     const hint = importsMessage('createOnlyHint');
-    throw new CodedError('InvalidArgument', importsMessage('createOnly'), { hint });
+    throw failure('InvalidArgument', importsMessage('createOnly'), hint);
   }
 }
 

@@ -1,19 +1,18 @@
 /** Implements `raftdeck keys history` and `restore`. */
 
 import { equalBytes } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { readDeletedLeases, toLeaseFields } from '#common/leases/deleted-leases.ts';
 import { writtenLease } from '#common/leases/written-lease.ts';
 import { decide } from '#common/plans/verdict.ts';
 import { wholeCharacters } from '#common/values/preview.ts';
 import type { CallOutput } from '#contract/calls.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import { MAX_HISTORY_PAGE } from '#contract/keys/keys.ts';
 import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import type { DeletedKeyLease } from '#contract/leases/ended.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
+import { failure } from '#remote/failure.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { decodedEntry } from '#services/keys/files/write-decoded.ts';
 import { showValue } from '../output/escaped-output.ts';
@@ -140,7 +139,7 @@ function neverSeen(key: Uint8Array, isComplete: boolean, flags: EscapeOptions): 
   const message = `${error.message}, and the search reached its limit before it found a deletion`;
   const hint =
     'if it was deleted earlier, give a revision at which it existed: raftdeck keys restore --rev';
-  return new CodedError<ContractErrorCode>('NotFound', message, { hint });
+  return failure('NotFound', message, hint);
 }
 
 function eventJson(
@@ -194,10 +193,10 @@ export function restoreKey(word: string, flags: RestoreFlags, output: Output): P
     if (decide({ write: isSame ? null : 'add', needsConsent }, rulesOf(flags)) === 'leased') {
       const outcome =
         lease === null ? 'the key will never expire' : 'the key keeps its current lease';
-      throw new CodedError<ContractErrorCode>(
+      throw failure(
         'FailedPrecondition',
         `${formatBytes(key, flags)} cannot get back the lease that it had at revision ${rev}, so it was not restored`,
-        { hint: `add --include-leased to restore it anyway; ${outcome}` },
+        `add --include-leased to restore it anyway; ${outcome}`,
       );
     }
     const mark = isSame ? null : deletionMarkOf(was.value);
@@ -240,7 +239,7 @@ async function revisionBeforeDeletion(
   if (now !== null) {
     const message = `${formatBytes(key, flags)} exists, last modified at revision ${now.modRevision}`;
     const hint = 'choose a revision from raftdeck keys history, and pass it in --rev';
-    throw new CodedError<ContractErrorCode>('AlreadyExists', message, { hint });
+    throw failure('AlreadyExists', message, hint);
   }
   const { client, clusterId } = target;
   // Only the last deletion counts, and a recent one is cheap to find.

@@ -14,6 +14,7 @@ import {
   REVISION_DOUBTS,
 } from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
+import { failure } from '#remote/failure.ts';
 import { userShell } from '../environment.ts';
 import { withNewFile } from '../new-file.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
@@ -96,7 +97,7 @@ export async function exportManifests(
       if (report.notes.some(({ id }) => REVISION_DOUBTS.includes(id)))
         output.err('Warning: this export may be incomplete.\n');
       output.err(notesOf(report, flags));
-      if (report.objects === 0) throw new CodedError('NotFound', 'every object was skipped');
+      if (report.objects === 0) throw failure('NotFound', 'every object was skipped');
       return report;
     };
     const { output: name = '-' } = flags;

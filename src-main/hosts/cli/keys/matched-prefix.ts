@@ -1,7 +1,8 @@
 /** Checks the prefix that `keys import --delete` and `keys diff --file` match with a file. */
-import { CodedError } from '#base/errors.ts';
+import type { CodedError } from '#base/errors.ts';
 import type { FileMismatch } from '#contract/keys/transfer.ts';
 import { importsMessage } from '#messages/imports.ts';
+import { failure } from '#remote/failure.ts';
 import { UsageError } from '../output/output.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
 
@@ -38,7 +39,7 @@ export function mismatchError(
   flags: EscapeOptions,
 ): CodedError {
   const message = importsMessage(mismatch, { prefix: formatBytes(prefix, flags) || 'the cluster' });
-  return new CodedError('InvalidArgument', message, { hint: HINTS[mismatch] });
+  return failure('InvalidArgument', message, HINTS[mismatch]);
 }
 
 export function siblingError(sibling: Uint8Array, prefix: Uint8Array, flags: EscapeOptions): Error {

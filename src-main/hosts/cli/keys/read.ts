@@ -1,7 +1,8 @@
 /** Implements `raftdeck keys get`, and the output that the other reading commands share. */
-import { CodedError } from '#base/errors.ts';
+import type { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
+import { failure } from '#remote/failure.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
 import type { ClusterFlags, Target } from '../target/cluster.ts';
@@ -96,7 +97,7 @@ export function noSuchKey(
 ): CodedError<ContractErrorCode> {
   const when = flags.rev ? ` at revision ${flags.rev}` : '';
   const names = keys.map((key) => formatBytes(key, flags)).join(', ');
-  return new CodedError('NotFound', `there is no key ${names}${when}`);
+  return failure('NotFound', `there is no key ${names}${when}`);
 }
 
 export function jsonLine(value: unknown): string {

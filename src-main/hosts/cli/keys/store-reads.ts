@@ -1,11 +1,10 @@
 /** Makes a command's reads of ZooKeeper and Consul agree with those of their own clients. */
 import { prefixEnd } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
 import type { CallName } from '#contract/calls.ts';
 import type { StoreProduct } from '#contract/clusters/store-address.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { StreamName } from '#contract/streams.ts';
+import { failure } from '#remote/failure.ts';
 import type { ContractClient } from '../../control/client.ts';
 import type { Output } from '../output/output.ts';
 import { formatBytes } from './escaping.ts';
@@ -107,9 +106,9 @@ async function rejectLeadingSlash(target: Target, { bytes, isPrefix }: Name): Pr
   const rest = bytes.subarray(1);
   if ((await exists(bytes)) || !(await exists(rest))) return;
   const missing = `${isPrefix ? 'no key starts with' : 'there is no key'} ${formatBytes(bytes, {})}`;
-  throw new CodedError<ContractErrorCode>(
+  throw failure(
     'NotFound',
     `${missing}, because Consul's keys have no leading slash`,
-    { hint: rest.length === 0 ? 'omit the prefix, or use --all' : `use ${formatBytes(rest, {})}` },
+    rest.length === 0 ? 'omit the prefix, or use --all' : `use ${formatBytes(rest, {})}`,
   );
 }

@@ -10,6 +10,7 @@ import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import type { HistoryEvidence, WatchEventView, Witness } from '#contract/watch/watch.ts';
+import { failure } from '#remote/failure.ts';
 import type { WitnessQuery } from '#remote/watch/watch-evidence.ts';
 import {
   compareHistory,
@@ -87,7 +88,7 @@ export class PositionFile {
   async open(current: number, clusterId: string | undefined, read: ReadEvidence): Promise<void> {
     if (this.#clusterId !== undefined && clusterId !== undefined && clusterId !== this.#clusterId) {
       const message = `${this.#file} belongs to the cluster ID ${this.#clusterId}, but this is ${clusterId}`;
-      throw new CodedError<ContractErrorCode>('Conflict', message, { hint: OTHER_CLUSTER_HINT });
+      throw failure('Conflict', message, OTHER_CLUSTER_HINT);
     }
     this.next ||= current + 1;
     if (this.#file !== undefined) await this.#verify(read);
@@ -120,13 +121,13 @@ export class PositionFile {
   aheadOf(current: number): CodedError<ContractErrorCode> {
     const message = `the watch would start at revision ${this.next}, but the cluster is at ${current}`;
     const hint = this.#file === undefined ? 'check --rev' : OTHER_CLUSTER_HINT;
-    return new CodedError('Conflict', message, { hint });
+    return failure('Conflict', message, hint);
   }
 
   replaced(): CodedError<ContractErrorCode> {
     const restart = this.#file === undefined ? '' : `delete ${shellQuote(this.#file)}, and `;
     const hint = `${restart}read the keys again before you start a new watch`;
-    return new CodedError('Conflict', 'the cluster was restored or replaced', { hint });
+    return failure('Conflict', 'the cluster was restored or replaced', hint);
   }
 
   warnUnchecked(): void {
@@ -179,7 +180,7 @@ export class PositionFile {
       (error: unknown) => {
         const message = `cannot save the position in ${this.#file}: ${errorMessage(error)}`;
         const hint = 'check that its folder exists, is writable and has free space';
-        throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+        throw failure('FailedPrecondition', message, hint);
       },
     );
   }

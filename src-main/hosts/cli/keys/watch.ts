@@ -13,6 +13,7 @@ import type {
 } from '#contract/watch/watch.ts';
 import { CallError } from '#hosts/control/client.ts';
 import { remoteMessage } from '#messages/remote.ts';
+import { failure } from '#remote/failure.ts';
 import { Backoff } from '#remote/retry-policy.ts';
 import type { WitnessQuery } from '#remote/watch/watch-evidence.ts';
 import { userShell } from '../environment.ts';
@@ -146,7 +147,7 @@ async function follow(watch: Watch): Promise<void> {
       if (isInterrupted || isFirst) output.err(`Watching from revision ${position.next}.\n`);
       isInterrupted = false;
     } else if (item.kind === 'reconnecting') {
-      if (position.next === 0) throw new CodedError<ContractErrorCode>('Unavailable', item.error);
+      if (position.next === 0) throw failure('Unavailable', item.error);
       if (!isInterrupted) output.err(`Warning: ${item.error}. Reconnecting.\n`);
       isInterrupted = true;
     } else if (item.kind === 'events') {
@@ -187,8 +188,7 @@ async function follow(watch: Watch): Promise<void> {
           onArrival,
         ),
       );
-      if (!isStopped)
-        throw new CodedError<ContractErrorCode>('Unavailable', 'the watch was closed');
+      if (!isStopped) throw failure('Unavailable', 'the watch was closed');
     }
   } catch (error) {
     ignoreIfStopped(error);
@@ -255,7 +255,7 @@ async function handle(
 /** A watch reports only the text of its failure. */
 function failureOf(message: string, clusterId: string): Error {
   const { text, ref: messageRef } = remoteMessage('permissionDenied');
-  if (message !== text) return new CodedError<ContractErrorCode>('FailedPrecondition', message);
+  if (message !== text) return failure('FailedPrecondition', message);
   return new CallError({ code: 'PermissionDenied', message, messageRef }, 'watch.open', {
     clusterId,
   });
@@ -269,5 +269,5 @@ function errorOf(
   const deletions = item.mayLackDeletions ? ', and possibly the deletions in that revision' : '';
   const message = `the changes before revision ${item.compactRevision} have been compacted${deletions}`;
   const hint = `to continue without them, ${restart}use --rev ${item.compactRevision}`;
-  return new CodedError('Compacted', message, { hint });
+  return failure('Compacted', message, hint);
 }

@@ -1,6 +1,5 @@
 /** Implements `raftdeck members`. Unlike etcdctl's commands, these pass the guards of services/members. */
 
-import { CodedError } from '#base/errors.ts';
 import { deploymentOf } from '#common/diagnosis/deployments.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
@@ -8,6 +7,7 @@ import { type Finding, withSymptoms } from '#contract/diagnosis/findings.ts';
 import { initialCluster } from '#contract/members/peer-url.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import { MAX_HASHED_BYTES } from '#contract/storage/storage.ts';
+import { failure } from '#remote/failure.ts';
 import { overviewWhere } from '../clusters/cluster-state.ts';
 import { findMember, surveyMembers } from '../find-member.ts';
 import { throwWithForceHint } from '../force-hint.ts';
@@ -113,7 +113,7 @@ function onMember(
     const { name, memberId } = member;
     if (memberId === null) {
       const hint = `find out why: ${suggest(['doctor'], target.again)}`;
-      throw new CodedError('Unavailable', `the member ID of ${name} is unknown`, { hint });
+      throw failure('Unavailable', `the member ID of ${name} is unknown`, hint);
     }
     const line = await change(target, { ...member, memberId }, nodes);
     output.out(flags.json ? jsonLine({ id: memberId, name }) : `${line}\n`);

@@ -1,9 +1,9 @@
 /** Implements `raftdeck status` and `raftdeck members list`. */
 import { CodedError } from '#base/errors.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
+import { failure } from '#remote/failure.ts';
 import { examined, overviewWhere } from '../clusters/cluster-state.ts';
 import { findCluster } from '../clusters/find-cluster.ts';
 import { withSharedFolder } from '../data-folder.ts';
@@ -118,7 +118,7 @@ export async function listMembers(flags: StatusFlags, output: Output): Promise<n
   if (knowsMembers(cluster)) return EXIT_OK;
   const message = 'the cluster did not list its members, so these rows are only its addresses';
   const hint = `to see why, run: ${suggest(['status'], routeArguments(route))}`;
-  throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+  throw failure('Unavailable', message, hint);
 }
 
 /** Returns a function that examines a cluster. Its deadline starts now, so that it includes the time to connect. */
@@ -200,12 +200,12 @@ function requireAllMembers(overview: ClusterOverview): void {
   if (missing.length > 0) {
     const message = `not every member is serving: ${namesOf(missing)}`;
     const hint = 'to wait for a member that is starting, add or raise --dial-timeout';
-    throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+    throw failure('Unavailable', message, hint);
   }
   if (knowsMembers(overview.cluster)) return;
   const message = 'the cluster did not list its members, so some may be down';
   const hint = "use a member's own address instead of a proxy, and a user who may list the members";
-  throw new CodedError<ContractErrorCode>('Unavailable', message, { hint });
+  throw failure('Unavailable', message, hint);
 }
 
 function nextStep(overview: ClusterOverview, route: Route): string {

@@ -1,6 +1,6 @@
 /** Implements `raftdeck storage defragment`, which keeps the history and the alarms. */
-import { CodedError } from '#base/errors.ts';
 import type { ReclaimPlan, ResizedMember } from '#contract/storage/reclaim.ts';
+import { failure } from '#remote/failure.ts';
 import { findMember, surveyMembers } from '../find-member.ts';
 import { throwWithForceHint } from '../force-hint.ts';
 import { jsonLine } from '../keys/read.ts';
@@ -79,7 +79,7 @@ async function* defragmentEach(
     const next = members.find(({ name }) => remaining.has(name));
     if (next === undefined) {
       const message = `${[...remaining].join(', ')} can no longer be defragmented`;
-      throw new CodedError('Unavailable', message, { hint: 'check the members, and try again' });
+      throw failure('Unavailable', message, 'check the members, and try again');
     }
     const { name, quotaBytes } = next;
     const { beforeBytes, afterBytes } = await client

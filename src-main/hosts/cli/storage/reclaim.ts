@@ -7,6 +7,7 @@ import { needsConsent, needsOnlyDefragmentation, reclaimTarget } from '#common/s
 import type { ReclaimEvent, ReclaimPlan, ResizedMember } from '#contract/storage/reclaim.ts';
 import type { StorageMember } from '#contract/storage/view.ts';
 import { storageMessage } from '#messages/storage.ts';
+import { failure } from '#remote/failure.ts';
 import { checkEqualData } from '#services/storage/equal-data.ts';
 import { reportDenial } from '../keys/bulk/denied-plan.ts';
 import { jsonLine } from '../keys/read.ts';
@@ -96,7 +97,7 @@ async function readPlan(
   if (plan.outage !== null && needsConsent(plan) && !force) {
     const { name, failing } = plan.outage;
     const hint = `repair ${failing.join(', ')} first, ${FORCE_HINT}`;
-    throw new CodedError('FailedPrecondition', storageMessage('reclaimOutage', { name }), { hint });
+    throw failure('FailedPrecondition', storageMessage('reclaimOutage', { name }), hint);
   }
   return { ...plan, compactTo: reclaimTarget(plan, keepRevisions) };
 }

@@ -5,7 +5,7 @@ import { shownName } from '#common/escapes.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import { productOf, type StoreProduct } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import { CallError, type ContractClient } from '../../control/client.ts';
 import { currentOverview, runningEndpoints } from '../clusters/cluster-state.ts';
@@ -174,7 +174,7 @@ async function onSaved<T>(
   if (endpoints.length === 0) {
     const start = suggest(['clusters', 'start', flags.cluster ?? id], dataDirFlag(flags));
     const hint = `to start it, run: ${start}`;
-    throw new CodedError<ContractErrorCode>('Unavailable', `${id} is stopped`, { hint });
+    throw failure('Unavailable', `${id} is stopped`, hint);
   }
   if (cluster.skipsTlsVerification && given.ca === undefined && given.skipVerify === undefined) {
     output.err(`Warning: the connection ${name} does not verify the server's TLS certificate.\n`);

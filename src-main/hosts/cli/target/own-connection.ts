@@ -5,11 +5,11 @@
 
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CodedError } from '#base/errors.ts';
 import { skipSyncsIn } from '#base/fs/atomic-file.ts';
 import { isDistinctFrom } from '#common/clusters/distinct.ts';
 import { type AccessInput, MAX_TIMEOUT_SECONDS } from '#contract/clusters/profiles.ts';
 import type { ClusterSummary, ProtectedCluster } from '#contract/clusters/summary.ts';
+import { failure } from '#remote/failure.ts';
 import { STAGING_FOLDER } from '#services/keys/bulk/staging-folder.ts';
 import { ScratchFolder } from '#services/shared/scratch-folder.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
@@ -90,9 +90,11 @@ async function savedProtections(
   if (protectedAs?.isDistinct || !(await mayHaveProtections(dataDir))) return [];
   if ((await readProfiles(dataDir)) === null) {
     const message = `cannot check the protections, because the saved connections in ${dataDir} are damaged`;
-    throw new CodedError('DataDir', message, {
-      hint: 'repair or delete remotes.json or sockets.json in that folder',
-    });
+    throw failure(
+      'DataDir',
+      message,
+      'repair or delete remotes.json or sockets.json in that folder',
+    );
   }
   const all = await withSharedFolder({ dataDir, deadlines }, (client) =>
     client.call('clusters.protected', {}),

@@ -1,12 +1,13 @@
 /** Applies the credentials of a command to a saved cluster, without changing the login of a running app. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { type CodedError, errorMessage } from '#base/errors.ts';
 import { hasTlsScheme } from '#contract/clusters/address.ts';
 import type { AccessInput, ProfileView } from '#contract/clusters/profiles.ts';
 import { withStoreTls } from '#contract/clusters/store-address.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
+import { failure } from '#remote/failure.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { Deadline } from '../deadline.ts';
@@ -129,10 +130,10 @@ async function canShareLogin(
   if (saved === 'accepted') return true;
   if (!usesOperations) return false;
   // A separate connection has its own list of operations, in which the same id would mean something else.
-  throw new CodedError<ContractErrorCode>(
+  throw failure(
     'Unauthenticated',
     `the app runs operations on ${name} and has no valid password for ${user.name}`,
-    { hint: 'log in to this cluster in the app, then run the command again' },
+    'log in to this cluster in the app, then run the command again',
   );
 }
 
@@ -156,7 +157,7 @@ export function unknownPassword(
   { user }: ClusterSummary,
   hint: string = UNKNOWN_PASSWORD_HINT,
 ): CodedError<ContractErrorCode> {
-  return new CodedError('Unauthenticated', `the password of ${user} is not known`, { hint });
+  return failure('Unauthenticated', `the password of ${user} is not known`, hint);
 }
 
 /** Tests a login on a temporary connection, which can use the saved secrets of `clusterId`. */
@@ -170,9 +171,9 @@ export async function testLogin(
   if (passed !== undefined) return passed.problem === 'authOff' ? 'authOff' : 'accepted';
   const refused = tests.find(({ problem }) => problem === 'authFailed');
   const message = (refused ?? tests[0])?.error ?? 'the cluster did not respond';
-  if (refused === undefined) return new CodedError('Unavailable', message);
+  if (refused === undefined) return failure('Unavailable', message);
   const hint = 'check --user, ETCDCTL_USER and ETCDCTL_PASSWORD';
-  return new CodedError('Unauthenticated', message, { hint });
+  return failure('Unauthenticated', message, hint);
 }
 
 function isSameTls({ tls, endpoints }: ClusterSummary, given: Credentials): boolean {

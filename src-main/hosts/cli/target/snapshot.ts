@@ -1,12 +1,11 @@
 /** Runs a reading command on a snapshot file, in a private app that leaves nothing behind. */
 
 import { resolve } from 'node:path';
-import { CodedError } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
 import { shownName } from '#common/escapes.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import { isUnreliable, type SnapshotInfo } from '#contract/snapshots/info.ts';
+import { failure } from '#remote/failure.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { withDataFolder } from '../data-folder.ts';
 import { shellQuote } from '../environment.ts';
@@ -47,7 +46,7 @@ export function withSnapshot<T>(
         const message = `${file} is damaged, so its values cannot safely replace existing ones`;
         const hint =
           'omit --overwrite to copy only missing keys, or check the values with keys diff and add --allow-damaged';
-        throw new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+        throw failure('FailedPrecondition', message, hint);
       }
       const chosen = entry === undefined ? '' : ` --entry ${shellQuote(entry)}`;
       return work({ client, clusterId: id, again: ` --snapshot ${shellQuote(file)}${chosen}` });

@@ -11,6 +11,7 @@ import { loadDecoder } from '../../keys/files/decoder.ts';
 import { questionText } from '../../keys/files/detect/question-text.ts';
 import { readKeyFile } from '../../keys/files/read-file.ts';
 import { readStaged } from '../../keys/files/staged-entries.ts';
+import { failure } from '../../shared/errors.ts';
 import { verifyChecksum } from '../../snapshots/checksum.ts';
 import { openFile, readAt, unusable } from '../../snapshots/files.ts';
 import { isArchive, unpack } from '../../snapshots/unpack.ts';
@@ -52,16 +53,16 @@ export async function prepareSeed(
   const path = resolve(seed);
   const format = IMPORT_FORMATS.find((one) => one === formatName) ?? null;
   if (format === null && formatName !== undefined) {
-    throw new CodedError(
+    throw failure(
       'InvalidArgument',
       failuresMessage('seedFormatUnknown', { name: formatName }),
-      { hint: failuresMessage('seedFormatHint', { formats: IMPORT_FORMATS.join(', ') }) },
+      failuresMessage('seedFormatHint', { formats: IMPORT_FORMATS.join(', ') }),
     );
   }
   const encoding = IMPORT_ENCODINGS.find((one) => one === seedEncoding);
   if (encoding === undefined && seedEncoding !== undefined) {
     const names = { name: seedEncoding, encodings: IMPORT_ENCODINGS.join(', ') };
-    throw new CodedError('InvalidArgument', failuresMessage('seedEncodingUnknown', names));
+    throw failure('InvalidArgument', failuresMessage('seedEncodingUnknown', names));
   }
   const given = await openFile(path);
   const snapshot = await snapshotIn(given, { path, entry }, folder).finally(() => given.close());
@@ -81,15 +82,19 @@ export async function prepareSeed(
   const { question } = file;
   if (question !== undefined) {
     const readings = questionText(question, '--seed-');
-    throw new CodedError('InvalidArgument', failuresMessage('seedAmbiguous', { path }), {
-      hint: failuresMessage('seedReadingsHint', { readings }),
-    });
+    throw failure(
+      'InvalidArgument',
+      failuresMessage('seedAmbiguous', { path }),
+      failuresMessage('seedReadingsHint', { readings }),
+    );
   }
   for (const { line, message } of faults) {
     const cause = message.replace('(--format)', '(--seed-format)');
-    throw new CodedError('InvalidArgument', failuresMessage('seedInvalid', { path, line, cause }), {
-      hint: failuresMessage(file.needsEncoding ? 'seedEncodingHint' : 'seedInvalidHint'),
-    });
+    throw failure(
+      'InvalidArgument',
+      failuresMessage('seedInvalid', { path, line, cause }),
+      failuresMessage(file.needsEncoding ? 'seedEncodingHint' : 'seedInvalidHint'),
+    );
   }
   return { pages: pagesOf(staged), file };
 }

@@ -4,13 +4,14 @@
  */
 
 import { compareBytes, equalBytes } from '#base/bytes.ts';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
 import { type BulkScope, MAX_BULK_SAMPLE } from '#contract/keys/bulk.ts';
 import type { PlanPreview, PlanRules } from '#contract/keys/plan.ts';
 import { NO_COUNTS } from '#contract/keys/plan-counts.ts';
 import { type ImportCheck, MAX_IMPORT_CHUNK_BYTES } from '#contract/keys/transfer.ts';
+import { failure } from '#remote/failure.ts';
 import { namedKeys } from '#services/keys/bulk/bulk-plan.ts';
 import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
@@ -157,7 +158,7 @@ async function compare(
   const input = { clusterId: target.clusterId, ...request };
   const check = await readPreview(target, 'keys.importCheck', input, output);
   const [parseError] = check.faults;
-  if (parseError !== undefined) throw new CodedError('InvalidArgument', parseError.message);
+  if (parseError !== undefined) throw failure('InvalidArgument', parseError.message);
   return check;
 }
 

@@ -4,6 +4,7 @@ import { CodedError } from '#base/errors.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import type { KeyOperation, SkippedKey } from '#contract/keys/operations.ts';
 import type { PlannedKey, PlanPreview } from '#contract/keys/plan.ts';
+import { failure } from '#remote/failure.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { EXIT_OK, type Output } from '../../output/output.ts';
 import { table } from '../../output/table.ts';
@@ -134,7 +135,7 @@ async function untilStopped(
   let timer: NodeJS.Timeout | undefined;
   if (pid !== undefined) {
     const hint = 'if it is suspended, resume it or end it; otherwise it is waiting for the cluster';
-    const late = new CodedError('Timeout', `process ${pid} has not stopped ${id} yet`, { hint });
+    const late = failure('Timeout', `process ${pid} has not stopped ${id} yet`, hint);
     const { findObstacle } = client;
     client.findObstacle = () => findObstacle() ?? late;
     timer = setTimeout(() => client.fail(late), STOP_WAIT_MS);

@@ -1,14 +1,13 @@
 /** Finds the keys of one revision that its piped lines stand for, so that `keys revert -` writes exactly those. */
 import { equalBytes } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
 import { displayText } from '#common/escapes.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import {
   type HistoryEntry,
   type HistoryFilter,
   type KeyChange,
   MAX_CHANGES_NAMED,
 } from '#contract/history/history.ts';
+import { failure } from '#remote/failure.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
 import { type PipedLine, printedForms } from './piped-lines.ts';
 
@@ -103,5 +102,5 @@ function printedAlike({ revision }: HistoryEntry, changes: readonly KeyChange[])
 
 function refusal(problem: string, hint: string): Error {
   const message = `${problem}; nothing was changed`;
-  return new CodedError<ContractErrorCode>('FailedPrecondition', message, { hint });
+  return failure('FailedPrecondition', message, hint);
 }

@@ -1,9 +1,7 @@
 /** Lists the changes that a query selects. `keys changes` prints them, and `keys revert` reverts them. */
-import { CodedError } from '#base/errors.ts';
 import { firstIndex } from '#base/first-index.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
 import type { CallInput } from '#contract/calls.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import {
   type HistoryEntry,
   type HistoryPage,
@@ -12,6 +10,7 @@ import {
   type RevisionSpan,
 } from '#contract/history/history.ts';
 import type { HistoryBounds } from '#contract/keys/past.ts';
+import { failure } from '#remote/failure.ts';
 import { mapInParallel } from '#services/shared/parallel.ts';
 import type { Output } from '../../output/output.ts';
 import type { Target } from '../../target/cluster.ts';
@@ -310,10 +309,10 @@ async function leavesOutKeys(
 function requirePast({ after, upTo }: RevisionSpan, newest: number): void {
   const last = Number.isFinite(upTo) ? upTo : after + 1;
   if (last <= newest) return;
-  throw new CodedError<ContractErrorCode>(
+  throw failure(
     'InvalidArgument',
     `revision ${last} does not exist, because the cluster is at revision ${newest}`,
-    { hint: 'check the revision and the cluster; a range without an end reaches the newest one' },
+    'check the revision and the cluster; a range without an end reaches the newest one',
   );
 }
 

@@ -1,17 +1,16 @@
 /** Narrows the revisions of a selection to the keys of their piped lines, and to those that match the search. */
 
 import { equalBytes } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
 import { orElse } from '#base/or-else.ts';
 import { keyCount } from '#common/changes/run-rules.ts';
 import { sharedPrefix } from '#common/keys/folders.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import {
   type HistoryEntry,
   type KeyChange,
   MAX_CHANGES_NAMED,
   MAX_ENTRY_CHANGES,
 } from '#contract/history/history.ts';
+import { failure } from '#remote/failure.ts';
 import type { Target } from '../../target/cluster.ts';
 import type { EscapeOptions } from '../escaping.ts';
 import { withAllKeys } from './all-keys.ts';
@@ -94,10 +93,10 @@ export async function chooseParts(
 
 function requireAllKeys(entry: HistoryEntry): void {
   if (namesAllKeys(entry)) return;
-  throw new CodedError<ContractErrorCode>(
+  throw failure(
     'TooLarge',
     `a pipe or --search cannot choose among the keys of revision ${entry.revision}, which has more than ${MAX_ENTRY_CHANGES}; nothing was changed`,
-    { hint: 'narrow them with --prefix' },
+    'narrow them with --prefix',
   );
 }
 

@@ -1,8 +1,7 @@
 /** Converts the flags that `keys changes` and `keys revert` share to a query of the history. */
-import { CodedError } from '#base/errors.ts';
 import { typedWords } from '#common/changes/typed-words.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { HistoryFilter, RevisionSpan } from '#contract/history/history.ts';
+import { failure } from '#remote/failure.ts';
 import { UsageError } from '../../output/output.ts';
 import type { Target } from '../../target/cluster.ts';
 import { type EscapeOptions, parseArgument } from '../escaping.ts';
@@ -85,9 +84,9 @@ export async function findPeriodStart(
   const [seenAtMs = null] =
     seen === null ? [] : await client.call('history.times', { ...later, revisions: [seen] });
   const known = seenAtMs === null ? '' : `; at ${formatTime(seenAtMs)}, the revision was ${seen}`;
-  throw new CodedError<ContractErrorCode>(
+  throw failure(
     'FailedPrecondition',
     'the start of the period is unknown, because etcd records no times and Raftdeck was not following this cluster then',
-    { hint: `omit --since, and select the changes by their revisions${known}` },
+    `omit --since, and select the changes by their revisions${known}`,
   );
 }

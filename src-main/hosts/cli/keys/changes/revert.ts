@@ -2,11 +2,10 @@
 import { setFlagsFromString } from 'node:v8';
 import { equalBytes } from '#base/bytes.ts';
 import { settlesWithin } from '#base/clock.ts';
-import { CodedError } from '#base/errors.ts';
 import type { AffectedKeys } from '#common/kubernetes/store.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
 import type { RevertCheck, RevertedKey } from '#contract/history/history.ts';
 import type { StreamInput } from '#contract/streams.ts';
+import { failure } from '#remote/failure.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
 import { cutItems } from '../../output/terminal.ts';
 import { readAtMost } from '../../read-input.ts';
@@ -127,10 +126,10 @@ async function readKeysAndNotices(
 function requireNoIntermediate({ intermediate }: RevertCheck, flags: RevertFlags): void {
   if (intermediate === undefined) return;
   const { key, revision } = intermediate;
-  throw new CodedError<ContractErrorCode>(
+  throw failure(
     'FailedPrecondition',
     `${formatBytes(key, flags)} would get the value of revision ${revision}, which is inside the range but not among its net changes; nothing was changed`,
-    { hint: 'revert the range itself with --prefix, or list every change with --replay' },
+    'revert the range itself with --prefix, or list every change with --replay',
   );
 }
 

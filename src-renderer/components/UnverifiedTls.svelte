@@ -3,12 +3,11 @@ import { useT } from '#lib/context.ts';
 import Badge from './Badge.svelte';
 import Icon from './Icon.svelte';
 
-/** Marks a connection that does not verify TLS. `iconOnly` is for places too narrow for the text. */
-const { iconOnly = false }: { iconOnly?: boolean } = $props();
+/** Marks a connection that does not verify TLS. */
 const t = useT();
 </script>
 
 <Badge tone="warn" title={t('cluster.unverifiedWhy')} testid="unverified-tls">
-  <Icon name="shieldOff" size={12} label={iconOnly ? t('cluster.unverified') : undefined} />
-  {#if !iconOnly}{t('cluster.unverified')}{/if}
+  <Icon name="shieldOff" size={12} />
+  {t('cluster.unverified')}
 </Badge>

@@ -1,12 +1,13 @@
 <script lang="ts">
 import FormDialog from '#components/overlays/FormDialog.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { useMessages } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { aboutAppMessages } from '../settings/messages.ts';
 import { shellFrame } from './shell-frame.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
+const t = useT();
 const w = useMessages(aboutAppMessages);
 
 function submit(): void {
@@ -19,7 +20,7 @@ function submit(): void {
   {...shellFrame(app, 'stop')}
   title={w('stopTitle', { name: cluster.name })}
   testid="stop-dialog"
-  submitLabel={w('stopDo')}
+  submitLabel={t('cluster.stop')}
   submitTestid="stop-dialog-do"
   danger
   {submit}

@@ -162,7 +162,7 @@ async function save(force = false): Promise<void> {
     <h1>{title}</h1>
     <p class="say ell">{w('say')}</p>
     <div class="acts">
-      <IconButton icon="close" label={w('close')} onclick={closeForm} testid="connect-close" />
+      <IconButton icon="close" label={t('common.close')} onclick={closeForm} testid="connect-close" />
     </div>
   </header>
   <div class="panes">
@@ -218,7 +218,7 @@ async function save(force = false): Promise<void> {
       busy={form.call.isRunning}
       disabled={form.isUnchanged}
       title={form.isUnchanged ? t('common.unchanged') : undefined}
-      busyLabel={clusterId === null ? w('connecting') : w('saving')}
+      busyLabel={clusterId === null ? t('cluster.connecting') : w('saving')}
       testid="connect-save">{clusterId === null ? w('connect') : w('save')}</Button>
   </div>
 </form>

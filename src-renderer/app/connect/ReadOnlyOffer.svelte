@@ -6,12 +6,13 @@ import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { useMessages } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import { offerMessages } from './offer-messages.ts';
 import { markOffered, wasOffered } from './read-only-offer.svelte.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
+const t = useT();
 const w = useMessages(offerMessages);
 // A local cluster is excluded, because read-only access would also prevent starting and stopping it.
 const isWritableRemote = $derived(can(cluster, 'write') && !can(cluster, 'processes'));
@@ -40,7 +41,7 @@ function accept(): void {
     <b class="med">{w('store')}</b>
     {w('offer')}
     {#snippet action()}
-      <Button size="sm" variant="primary" testid="read-only-accept" onclick={accept}>{w('accept')}</Button>
+      <Button size="sm" variant="primary" testid="read-only-accept" onclick={accept}>{t('cluster.makeReadOnly')}</Button>
       <Button size="sm" testid="read-only-decline" onclick={() => markOffered(app, cluster)}>{w('decline')}</Button>
     {/snippet}
   </Notice>

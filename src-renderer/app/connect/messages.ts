@@ -8,7 +8,6 @@ const en = {
   duplicateText:
     'The duplicate gets its own copy of the addresses, certificates, private key, tunnel, protections and colour. The password is not copied, so enter the login to use.',
   say: 'The connection is tested before it is saved.',
-  close: 'Close',
   paste: 'Paste connection details',
   pasteHint:
     'An address (also zookeeper:// or consul://), an etcdctl command, ETCDCTL_ variables, or the flags of a pod.',
@@ -98,7 +97,6 @@ const en = {
   try: 'Test',
   trying: 'Testing',
   connect: 'Connect',
-  connecting: 'Connecting',
   saveAnyway: 'Save anyway',
   save: 'Save',
   saving: 'Saving',
@@ -204,7 +202,6 @@ const zh: Translation<typeof en> = {
   duplicateText:
     '副本会获得地址、证书、私钥、隧道、保护设置和颜色的独立拷贝。密码不会复制，请填写要使用的登录信息。',
   say: '保存前会先测试连接。',
-  close: '关闭',
   paste: '粘贴连接信息',
   pasteHint:
     '地址（也可以是 zookeeper:// 或 consul://）、etcdctl 命令、ETCDCTL_ 变量，或 Pod 的启动参数。',
@@ -290,7 +287,6 @@ const zh: Translation<typeof en> = {
   try: '测试',
   trying: '正在测试',
   connect: '连接',
-  connecting: '正在连接',
   saveAnyway: '仍然保存',
   save: '保存',
   saving: '正在保存',

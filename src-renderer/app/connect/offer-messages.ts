@@ -5,7 +5,6 @@ const en = {
   offer: 'Writes from here bypass the API server.',
   preselected: 'Writes from here bypass the API server, so read-only access is recommended.',
   connected: 'Connected read-only, because this cluster stores Kubernetes objects',
-  accept: 'Make read-only',
   decline: 'Keep write access',
 } as const;
 
@@ -14,7 +13,6 @@ const zh: Translation<typeof en> = {
   offer: '从这里写入会绕过 API 服务器。',
   preselected: '从这里写入会绕过 API 服务器，因此建议使用只读访问。',
   connected: '此集群存储着 Kubernetes 对象，因此已以只读方式连接',
-  accept: '设为只读',
   decline: '保留写入权限',
 };
 

@@ -45,7 +45,6 @@ const en = {
     other:
       '{n} nodes will stop, and clients on {endpoints} will be disconnected. The data is kept.',
   },
-  stopDo: 'Stop cluster',
 
   diagTitle: 'Diagnostics',
   diagIntro: 'A zip file for a bug report. Nothing is uploaded: review it before you share it.',
@@ -136,7 +135,6 @@ const zh: Translation<typeof en> = {
 
   stopTitle: '停止 {name}',
   stopText: '将停止 {n} 个节点，{endpoints} 上的客户端会断开。数据会保留。',
-  stopDo: '停止集群',
 
   diagTitle: '诊断信息',
   diagIntro: '用于报告问题的一个 zip 文件。不会发送任何内容：请先查看，再自行转交。',

@@ -1,11 +1,11 @@
 <script lang="ts">
 // The ⋯ button, with the menu of the actions that are too rare for a button of their own.
-
+import { useT } from '#lib/context.ts';
 import Menu, { type MenuItem } from '../overlays/Menu.svelte';
 import IconButton from './IconButton.svelte';
 
 interface Props {
-  label: string;
+  label?: string;
   size?: 'md' | 'sm';
   /** Called only while the menu is open. */
   items: () => MenuItem[];
@@ -16,8 +16,9 @@ interface Props {
   element?: HTMLButtonElement | undefined;
 }
 
+const t = useT();
 let {
-  label,
+  label = t('common.more'),
   size = 'md',
   items,
   note = null,

@@ -9,7 +9,7 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import type { ManifestNote } from '#contract/kubernetes/manifests.ts';
 import { displayBytes } from '#lib/bytes.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { fileName, saveBlob } from '#lib/save-file.ts';
 import Button from '../controls/Button.svelte';
 import Checkbox from '../controls/Checkbox.svelte';
@@ -42,6 +42,7 @@ interface Props {
 
 const { client, cluster, scope, revision: given, children, onrevision, onclose }: Props = $props();
 const app = useApp();
+const t = useT();
 const w = useMessages(kubernetesMessages);
 
 const run = new ManifestsRun();
@@ -185,9 +186,9 @@ function save(): void {
     {/if}
   </div>
   {#snippet footer()}
-    <Button onclick={onclose} kbd="Esc">{w('close')}</Button>
+    <Button onclick={onclose} kbd="Esc">{t('common.close')}</Button>
     {#if canSave && !run.isCut}
-      <CopyButton text={() => run.text} label={w('copy')} withLabel variant="default" size="md" oncopied={nameFile} />
+      <CopyButton text={() => run.text} label={t('common.copy')} withLabel variant="default" size="md" oncopied={nameFile} />
     {/if}
     {#if has('skippedEncrypted', 'skippedUnchecked')}
       <Button variant={needsKeys ? 'primary' : 'default'} haspopup="dialog" testid="manifests-decrypt" onclick={() => (isLoadingKeys = true)}>{w('decrypt')}</Button>

@@ -3,7 +3,7 @@ import { onDestroy, type Snippet } from 'svelte';
 import type { KeyOrPrefix } from '#common/users/spans.ts';
 import type { ShellText } from '#lib/code/command.ts';
 import { type CommandTarget, undoCommand } from '#lib/code/raftdeck.ts';
-import { useMessages } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import CommandButton from '../commands/CommandButton.svelte';
 import Button from '../controls/Button.svelte';
@@ -50,6 +50,7 @@ const {
   actions,
   command = null,
 }: Props = $props();
+const t = useT();
 const w = useMessages(keysBulkMessages);
 const { phase, isWriting, isOver } = $derived(run);
 
@@ -82,7 +83,7 @@ function submit(event: SubmitEvent): void {
   {#snippet footer()}
     {#if isWriting}
       <Button testid="{name}-cancel" onclick={() => run.cancel()}>{w('cancelRun')}</Button>
-      <Button testid="{name}-leave" onclick={onclose} kbd="Esc">{w('close')}</Button>
+      <Button testid="{name}-leave" onclick={onclose} kbd="Esc">{t('common.close')}</Button>
     {:else if isOver}
       {#if run.undoAction === 'undo' && run.progress !== null}
         <div class="grow">
@@ -94,10 +95,10 @@ function submit(event: SubmitEvent): void {
           {w(run.undoAction)}
         </Button>
       {/if}
-      <Button variant="primary" testid="{name}-close" onclick={onclose}>{w('close')}</Button>
+      <Button variant="primary" testid="{name}-close" onclick={onclose}>{t('common.close')}</Button>
     {:else}
       <div class="grow"><CommandButton {command} testid="{name}-code" /></div>
-      <span data-autofocus><Button onclick={onclose} kbd="Esc">{w('cancel')}</Button></span>
+      <span data-autofocus><Button onclick={onclose} kbd="Esc">{t('common.cancel')}</Button></span>
       {@render actions()}
     {/if}
   {/snippet}

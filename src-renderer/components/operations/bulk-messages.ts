@@ -137,8 +137,6 @@ const en = {
   undo: 'Undo',
   undoRest: 'Resume undo',
   undoAsCode: 'Undo command',
-  cancel: 'Cancel',
-  close: 'Close',
 };
 
 const zh: Translation<typeof en> = {
@@ -247,8 +245,6 @@ const zh: Translation<typeof en> = {
   undo: '撤销',
   undoRest: '继续撤销',
   undoAsCode: '撤销命令',
-  cancel: '取消',
-  close: '关闭',
 };
 
 export const keysBulkMessages: Messages<typeof en> = { en, zh };

@@ -1,7 +1,7 @@
 <!-- The progress and the result of "Save snapshot". -->
 <script lang="ts">
 import { errorText } from '#api/client.ts';
-import { useMessages } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import Button from '../controls/Button.svelte';
 import Meter from '../Meter.svelte';
@@ -9,6 +9,7 @@ import { snapshotRunMessages } from './messages.ts';
 import type { SnapshotRun } from './snapshot-run.svelte.ts';
 
 const { snapshot }: { snapshot: SnapshotRun } = $props();
+const t = useT();
 const w = useMessages(snapshotRunMessages);
 
 const { bytes, totalBytes, node } = $derived(snapshot);
@@ -24,7 +25,7 @@ const { bytes, totalBytes, node } = $derived(snapshot);
           ? w('snapshotAsking')
           : w('snapshotRunning', { got: formatBytes(bytes), total: formatBytes(totalBytes), node })}
       </span>
-      <Button size="sm" variant="quiet" testid="snapshot-cancel" onclick={() => snapshot.cancel()}>{w('snapshotCancel')}</Button>
+      <Button size="sm" variant="quiet" testid="snapshot-cancel" onclick={() => snapshot.cancel()}>{t('common.cancel')}</Button>
     </div>
   {/if}
   <div role="status">

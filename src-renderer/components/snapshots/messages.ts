@@ -2,7 +2,6 @@ import type { Catalogue, Messages, Translation } from '#lib/i18n/catalogue.ts';
 
 const en = {
   copies: 'Snapshot',
-  snapshotCancel: 'Cancel',
   snapshotRunning: '{got} of {total} from {node}',
   snapshotAsking: 'Requesting a snapshot',
   snapshotDone: '{file}: {size} from {node}; the checksum matches.',
@@ -17,7 +16,6 @@ const en = {
 
 const zh: Translation<typeof en> = {
   copies: '快照',
-  snapshotCancel: '取消',
   snapshotRunning: '{got} / {total}，来自 {node}',
   snapshotAsking: '正在请求快照',
   snapshotDone: '{file}：{size}，来自 {node}；校验和正确。',

@@ -21,8 +21,6 @@ interface Props {
   testid: string;
   /** Grows to fit its lines and scrolls with its parent. */
   isInline?: boolean;
-  /** Replaces the sentence for equal values. */
-  equalText?: string | undefined;
   /** Shows the numbers of added and removed lines. */
   hasCounts?: boolean;
   /** The sides follow their keys, so the previous difference stays until the next one is ready. */
@@ -36,7 +34,6 @@ const {
   label,
   testid,
   isInline = false,
-  equalText,
   hasCounts = true,
   isLive = false,
 }: Props = $props();
@@ -81,7 +78,7 @@ const isSensitive = $derived(
   {#if diff.error !== undefined}
     <p class="sm t-danger inset-2" role="alert">{w('failed', { error: errorText(diff.error) })}</p>
   {:else if diff.value !== undefined}
-    <DiffBody diff={diff.value} {label} {testid} {isInline} {equalText} />
+    <DiffBody diff={diff.value} {label} {testid} {isInline} />
   {/if}
 </div>
 

@@ -145,7 +145,7 @@ function resume(): void {
     />
     <Select
       bind:value={search.minMs}
-      label={w('durationLabel')}
+      label={w('duration')}
       hideLabel
       options={[
         { value: '', label: w('anyDuration') },

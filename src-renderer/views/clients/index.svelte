@@ -144,7 +144,7 @@ async function clear(): Promise<void> {
             onclick={() => recording.toggle()}
           >{w(recording.isOn ? 'stop' : 'start')}</Button>
         {/if}
-        <MoreButton label={w('more')} items={menuItems} testid="clients-more" />
+        <MoreButton items={menuItems} testid="clients-more" />
       </div>
     {/if}
   </header>

@@ -65,7 +65,7 @@ const columns: Columns<(typeof rows)[number]> = $derived([
   },
   numeric(w('colCommits'), ({ now }) => now?.commitsPerS, { format: formatRate }),
   numeric(w('colChanges'), ({ now }) => now?.changes, { format: formatRate }),
-  numeric(w('colTime'), ({ now }) => now?.commitMs, { format: formatLatency }),
+  numeric(w('time'), ({ now }) => now?.commitMs, { format: formatLatency }),
   numeric(w('colWait'), ({ now }) => now?.waitMs, {
     format: formatLatency,
     hint: w('colWaitTitle'),

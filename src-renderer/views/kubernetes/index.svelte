@@ -19,7 +19,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { InventoryObject } from '#contract/kubernetes/inventory.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import { displayText } from '#lib/bytes.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatBytes, formatDuration, formatInteger } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
 import { identityOf } from '#lib/workspace/last-content.svelte.ts';
@@ -34,6 +34,7 @@ import RecoverDialog from './RecoverDialog.svelte';
 
 const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
+const t = useT();
 const w = useMessages(inventoryMessages);
 const scroll = useScroll('rows');
 const panelId = $props.id();
@@ -207,7 +208,7 @@ function exportObject({ key, count, lastPutRevision }: InventoryObject): void {
     <div class="foot-bar" data-testid="kubernetes-progress">
       <Meter value={progress.total === 0 ? 0 : progress.done / progress.total} label={w('scan')} tone="plot" width="160px" />
       <span class="dim grow ell">{w('scanning', { phase: w(`scan_${progress.phase}`), done: progress.done, total: progress.total })}</span>
-      <Button size="sm" testid="kubernetes-cancel" onclick={() => model.cancel()}>{w('cancel')}</Button>
+      <Button size="sm" testid="kubernetes-cancel" onclick={() => model.cancel()}>{t('common.cancel')}</Button>
     </div>
   {:else if inventory !== null && model.tab !== 'undecoded'}
     <div class="foot-bar">

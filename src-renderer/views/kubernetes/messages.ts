@@ -12,7 +12,6 @@ const en = {
   store: 'Prefix',
   scan: 'Scan',
   rescan: 'Scan again',
-  cancel: 'Cancel',
   export: 'Export as manifests…',
   idle: 'See what this Kubernetes cluster stores',
   idleText:
@@ -118,7 +117,6 @@ const zh: Translation<typeof en> = {
   store: '前缀',
   scan: '扫描',
   rescan: '重新扫描',
-  cancel: '取消',
   export: '导出为清单…',
   idle: '查看此 Kubernetes 集群存储的内容',
   idleText: '扫描会以受限的速率将每个对象的所有保留版本各读取一次，可随时取消。',

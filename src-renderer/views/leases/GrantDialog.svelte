@@ -38,7 +38,7 @@ async function submit(): Promise<void> {
 
 <FormDialog
   write={{ action: 'leases.grant', clusterId, subject: form.isValid && form.idHex !== '' ? formatLeaseId(form.idHex) : undefined }}
-  title={w('grantTitle')}
+  title={w('grant')}
   intro={w('grantText')}
   testid="grant-dialog"
   error={{ testid: 'grant-error', text: (error) => w('grantFailed', { error }) }}

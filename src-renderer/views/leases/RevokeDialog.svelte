@@ -13,7 +13,7 @@ import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayBytes, displayShort } from '#lib/bytes.ts';
 import { linesOf } from '#lib/code/command.ts';
 import { leaseCommand } from '#lib/code/etcdctl.ts';
-import { useMessages } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import { whileMounted } from '#lib/while-mounted.ts';
 import { leasesMessages } from './messages.ts';
 import type { RevokePlan } from './revoke-plan.svelte.ts';
@@ -33,6 +33,7 @@ interface Props {
 }
 
 const { plan, lock, clientSettings, omission = '', ondone, onclose, holders }: Props = $props();
+const t = useT();
 const w = useMessages(leasesMessages);
 const close = whileMounted(() => onclose());
 
@@ -49,7 +50,7 @@ const title = $derived.by(() => {
 const keys = $derived(keysText(plan.keyCount, w));
 const isChecked = $derived(plan.phase === 'ready' || plan.isRevoking);
 const submitLabel = $derived.by(() => {
-  if (plan.phase === 'failed') return w('retry');
+  if (plan.phase === 'failed') return t('common.retry');
   const mayDelete = plan.phase === 'checking' || plan.keyCount > 0;
   return mayDelete ? w('revokeButton', { n, keys }) : w('revokeButtonNoKeys', { count: n });
 });

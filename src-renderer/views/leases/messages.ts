@@ -207,7 +207,6 @@ const en = {
   stoppedText: 'Start it to see its leases. They do not expire while it is stopped.',
   openOverview: 'Open overview',
   stoppedNotice: 'The cluster is stopped. Leases do not expire until it starts again.',
-  retry: 'Try again',
 
   revokeTitle: { one: 'Revoke lease {id}', other: 'Revoke {n} leases' },
   revokeTitleKey: 'Revoke lease {id} of {name}',
@@ -237,7 +236,6 @@ const en = {
     other: 'Revoked {n} leases, deleted {keys}.',
   },
 
-  grantTitle: 'Grant lease',
   grantText: 'Attach keys with put --lease. They are deleted when the lease expires.',
   grantTtl: 'TTL in seconds',
   grantId: 'Lease ID in hex (optional)',
@@ -423,7 +421,6 @@ const zh: Translation<typeof en> = {
   stoppedText: '启动后才能查看租约；停止期间租约不会到期。',
   openOverview: '打开概览',
   stoppedNotice: '集群已停止：期间租约不会到期。',
-  retry: '重试',
 
   revokeTitle: { one: '撤销租约 {id}', other: '撤销 {n} 个租约' },
   revokeTitleKey: '撤销 {name} 的租约 {id}',
@@ -449,7 +446,6 @@ const zh: Translation<typeof en> = {
   revokeFailed: '部分租约未能撤销：{error}',
   revoked: '已撤销 {n} 个租约，删除{keys}。',
 
-  grantTitle: '新建租约',
   grantText: '用 put --lease 把键绑定到它。到期时这些键会被删除。',
   grantTtl: 'TTL（秒）',
   grantId: '租约 ID，十六进制（可选）',

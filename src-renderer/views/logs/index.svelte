@@ -206,7 +206,7 @@ const nodeOptions = $derived([
           variant={buffer.paused ? 'primary' : 'default'}
           testid="logs-follow"
           onclick={toggle}>{buffer.paused ? w('follow') : w('pause')}</Button>
-        <MoreButton label={t('common.more')} items={listRareActions} testid="logs-more" />
+        <MoreButton items={listRareActions} testid="logs-more" />
       </div>
     {/if}
   </header>
@@ -302,8 +302,8 @@ const nodeOptions = $derived([
             {#snippet heads()}
         <div class="cells list-cells list-heads flex-none" role="row">
           <ColumnHead label={w('colTime')} />
-          <ColumnHead label={w('colNode')} />
-          <ColumnHead label={w('colLevel')} />
+          <ColumnHead label={w('node')} />
+          <ColumnHead label={w('level')} />
           <ColumnHead label={w('colMessage')} />
         </div>
             {/snippet}

@@ -38,8 +38,6 @@ const en = {
   listLabel: 'Log lines',
 
   colTime: 'Time',
-  colNode: 'Node',
-  colLevel: 'Level',
   colMessage: 'Message',
 
   detail: 'Log line {seq} of {node}',
@@ -91,8 +89,6 @@ const zh = {
   listLabel: '日志行',
 
   colTime: '时间',
-  colNode: '节点',
-  colLevel: '级别',
   colMessage: '消息',
 
   detail: '{node} 的日志行 {seq}',

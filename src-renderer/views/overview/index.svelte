@@ -12,7 +12,7 @@ import Skeleton from '#components/Skeleton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { copyText } from '#lib/clipboard.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClock, joinSentences } from '#lib/format.ts';
 import { poll } from '#lib/poll.ts';
 import { warnOfUntold } from '#lib/untold-clients.ts';
@@ -49,6 +49,7 @@ import UpgradeDialog from './upgrade/UpgradeDialog.svelte';
 const { cluster, overview, client }: ViewProps = $props();
 const app = useApp();
 const access = useAccess();
+const t = useT();
 const w = useMessages(overviewMessages);
 const scroll = useScroll('page');
 const findingsText = useMessages(findingsMessages);
@@ -167,7 +168,7 @@ function menuItems(): MenuItem[] {
     ...items,
     {
       id: 'stop-cluster',
-      label: w('stopCluster'),
+      label: t('cluster.stop'),
       icon: 'stop',
       separated: true,
       refusal: readOnlyReason,
@@ -218,9 +219,9 @@ $effect(() => {
           busy={actions.clusterBusy === 'start'}
           busyLabel={w('starting')}
           testid="start-cluster"
-          onclick={() => void actions.power(true)}>{w('startCluster')}</Button>
+          onclick={() => void actions.power(true)}>{t('cluster.start')}</Button>
       {:else if actions.clusterBusy === 'stop'}
-        <Button icon="stop" busy busyLabel={w('stopping')}>{w('stopCluster')}</Button>
+        <Button icon="stop" busy busyLabel={w('stopping')}>{t('cluster.stop')}</Button>
       {:else if managesNodes && firstToStart !== null}
         {@const node = firstToStart.name}
         {@const action = recoveryAction(firstToStart) ?? 'start'}
@@ -237,7 +238,7 @@ $effect(() => {
       {:else if can(cluster, 'etcd')}
         <Button testid="connect-client" onclick={() => app.connectClient(cluster.id)}>{w('connectClient')}</Button>
       {/if}
-      {#if overview !== null}<MoreButton label={w('more')} items={menuItems} testid="overview-more" />{/if}
+      {#if overview !== null}<MoreButton items={menuItems} testid="overview-more" />{/if}
     </div>
   </header>
 

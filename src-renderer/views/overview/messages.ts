@@ -55,13 +55,10 @@ const en = {
     'The database is online. There is only one node: if it fails, the cluster goes down.',
   dbStopped: 'No nodes are running. The keys remain in the database.',
 
-  startCluster: 'Start cluster',
   connectClient: 'Connect a client…',
   editConnection: 'Edit connection…',
-  more: 'More actions',
   simulate: 'Simulate a failure…',
   openLogs: 'Open logs',
-  stopCluster: 'Stop cluster',
   starting: 'Starting',
   stopping: 'Stopping',
 
@@ -241,13 +238,10 @@ const zh = {
   dbServesAlone: '数据库在线。只有一个节点：它一旦故障，集群就会中断服务。',
   dbStopped: '没有节点在运行。键保存在数据库中。',
 
-  startCluster: '启动集群',
   connectClient: '连接客户端…',
   editConnection: '编辑连接…',
-  more: '更多操作',
   simulate: '模拟故障…',
   openLogs: '打开日志',
-  stopCluster: '停止集群',
   starting: '正在启动',
   stopping: '正在停止',
 

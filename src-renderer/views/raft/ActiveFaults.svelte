@@ -1,7 +1,7 @@
 <script lang="ts">
 import Button from '#components/controls/Button.svelte';
 import type { RaftView } from '#contract/raft/raft.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { type ActiveFault, activeFaults } from './fault-plan.ts';
 import { raftMessages } from './messages.ts';
 import type { RaftModel } from './raft-model.svelte.ts';
@@ -9,6 +9,7 @@ import { activeText } from './status-text.ts';
 
 const { model, view }: { model: RaftModel; view: RaftView } = $props();
 const app = useApp();
+const t = useT();
 const w = useMessages(raftMessages);
 
 const active = $derived(activeFaults(view));
@@ -19,7 +20,7 @@ async function heal(): Promise<void> {
 
 function undoLabel({ kind }: ActiveFault): string {
   if (kind === 'paused') return w('undoPaused');
-  return kind === 'down' ? w('undoDown') : w('undo');
+  return kind === 'down' ? w('undoDown') : t('faults.heal');
 }
 
 function endsIn(endsAtMs: number | null): string {

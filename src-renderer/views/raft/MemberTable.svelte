@@ -50,7 +50,7 @@ function stateClass(member: RaftMemberView): string {
 
 const columns: Columns<RaftMemberView> = $derived([
   {
-    label: w('colNode'),
+    label: w('node'),
     hint: w('hintNode'),
     kind: 'name',
     width: 'minmax(60px, max-content)',

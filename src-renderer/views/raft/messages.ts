@@ -32,7 +32,6 @@ const en = {
   listEnd: '{first} and {last}',
 
   members: 'Members',
-  colNode: 'Node',
   colRole: 'Role',
   colTerm: 'Term',
   colVote: 'Voted for',
@@ -255,7 +254,6 @@ const en = {
   actBrokenDisk: '{node}: disk failure',
   actPaused: '{node} paused',
   actDown: '{node} is not running',
-  undo: 'Heal',
   undoPaused: 'Resume',
   undoDown: 'Start',
   undoLabel: '{what}: {fault}',
@@ -290,7 +288,6 @@ const zh: Translation<typeof en> = {
   listEnd: '{first} 和 {last}',
 
   members: '成员',
-  colNode: '节点',
   colRole: '角色',
   colTerm: '任期',
   colVote: '投票给',
@@ -491,7 +488,6 @@ const zh: Translation<typeof en> = {
   actBrokenDisk: '{node}：磁盘故障',
   actPaused: '{node} 已暂停',
   actDown: '{node} 未运行',
-  undo: '解除',
   undoPaused: '继续',
   undoDown: '启动',
   undoLabel: '{what}：{fault}',

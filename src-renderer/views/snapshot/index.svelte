@@ -7,7 +7,7 @@ import ExactText from '#components/ExactText.svelte';
 import Notice from '#components/Notice.svelte';
 import { displayText } from '#lib/bytes.ts';
 import { inShell } from '#lib/code/command.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatBytes, formatDateTime, formatInteger } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
 import { useScroll } from '#lib/workspace/view-state.svelte.ts';
@@ -15,6 +15,7 @@ import { snapshotMessages } from './messages.ts';
 
 const { cluster }: ViewProps = $props();
 const app = useApp();
+const t = useT();
 const w = useMessages(snapshotMessages);
 const scroll = useScroll('page');
 
@@ -28,7 +29,7 @@ const info = $derived(cluster.snapshot);
       <p class="say ell">{w('say', { n: info.keys, revision: info.revision })}</p>
       <div class="acts">
         <Button icon="close" testid="snapshot-close" onclick={() => app.closeSnapshot(cluster.id)}>
-          {w('close')}
+          {t('common.close')}
         </Button>
       </div>
     </header>

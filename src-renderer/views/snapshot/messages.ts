@@ -6,7 +6,6 @@ const en = {
     one: '{n} key, frozen at revision {revision}.',
     other: '{n} keys, frozen at revision {revision}.',
   },
-  close: 'Close',
   reopen: 'Open again…',
   test: 'Find out why the test failed',
   testText:
@@ -52,7 +51,6 @@ const en = {
 const zh: Translation<typeof en> = {
   title: '快照',
   say: '{n} 个键，冻结于修订版本 {revision}。',
-  close: '关闭',
   reopen: '重新打开…',
   test: '查明测试失败的原因',
   testText: '这些是测试结束时的键。其请求和注入的故障也已记录。',

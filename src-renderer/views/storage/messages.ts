@@ -17,7 +17,6 @@ const en = {
   tabRevisions: 'Revisions',
   largest: 'Largest member, {name}',
   silent: { one: '1 member is not reporting', other: '{n} members are not reporting' },
-  legendSize: 'Size',
   legendQuota: 'Quota',
   legendSmallestQuota: 'Smallest quota',
   quotaAbove: 'The quota of {quota} is far above this chart.',
@@ -49,8 +48,6 @@ const en = {
   failedTitle: 'Could not load the storage status.',
   staleNotice: 'Updates have stopped: {error} Showing data from {time}.',
   stoppedNotice: 'The cluster is stopped. The charts show its last known state.',
-  cancel: 'Cancel',
-  close: 'Close',
 
   compactTitle: 'Compact the history',
   compactText:
@@ -182,7 +179,6 @@ const zh: Translation<typeof en> = {
   tabRevisions: '修订版本',
   largest: '最大的成员：{name}',
   silent: '{n} 个成员未报告',
-  legendSize: '大小',
   legendQuota: '配额',
   legendSmallestQuota: '最小配额',
   quotaAbove: '配额 {quota} 远高于图表范围。',
@@ -214,8 +210,6 @@ const zh: Translation<typeof en> = {
   failedTitle: '无法加载存储状态。',
   staleNotice: '更新已中断：{error} 当前显示 {time} 的数据。',
   stoppedNotice: '集群已停止。图表显示其最后已知的状态。',
-  cancel: '取消',
-  close: '关闭',
 
   compactTitle: '压缩历史',
   compactText: '永久删除每个键的旧修订版本，当前值保留。此操作无法撤销。',

@@ -9,7 +9,7 @@ import EmptyState from '#components/EmptyState.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';
 import {
   keepFields,
@@ -31,6 +31,7 @@ import { SYSTEM_NAMES, SYSTEMS, TopicsModel } from './topics-model.svelte.ts';
 const { cluster, client }: Omit<ViewProps, 'cluster'> & { cluster: ClusterSummary | null } =
   $props();
 const app = useApp();
+const t = useT();
 const w = useMessages(storeComparisonMessages);
 const fitText = useMessages(fitMessages);
 const own = useKept('own notes', () => new OwnNotesModel(client));
@@ -198,12 +199,12 @@ async function showRow(key: string): Promise<void> {
           { value: 'fit' as const, label: fitText('ui.title') },
         ]}
       />
-      <MoreButton label={w('more')} items={() => systemItems} testid="stores-more" />
+      <MoreButton items={() => systemItems} testid="stores-more" />
     </div>
   </header>
   {#if model.loading.error !== null}
     <EmptyState title={w('failedTitle')} text={model.loading.errorText}>
-      <Button onclick={() => void model.load()}>{w('retry')}</Button>
+      <Button onclick={() => void model.load()}>{t('common.retry')}</Button>
     </EmptyState>
   {:else if !model.loaded}
     <Skeleton label={w('loading')} columns={['16%', '24%', '24%', '24%']} />
@@ -221,7 +222,7 @@ async function showRow(key: string): Promise<void> {
       </Matrix>
     {:else if model.scope === 'own' && own.loadError !== ''}
       <EmptyState title={w('ownLoadFailed', { error: own.loadError })} testid="stores-own-failed">
-        <Button onclick={() => own.follow()}>{w('retry')}</Button>
+        <Button onclick={() => own.follow()}>{t('common.retry')}</Button>
       </EmptyState>
     {:else if model.scope === 'own' && !own.isLoaded}
       <Skeleton label={w('loading')} columns={['16%', '24%', '24%', '24%']} />

@@ -104,7 +104,7 @@ async function submit(): Promise<void> {
 
 <FormDialog
   {...usersFrame(w)}
-  title={role === null ? w('roleTitle') : w('roleEditTitle', { name: role })}
+  title={role === null ? w('newRole') : w('roleEditTitle', { name: role })}
   submitLabel={w('save')}
   width="720px"
   {validate}

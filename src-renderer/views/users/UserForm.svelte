@@ -96,7 +96,7 @@ async function submit(): Promise<void> {
 
 <FormDialog
   {...usersFrame(w)}
-  title={user === null ? w('userTitle') : w('rolesTitle', { name: user })}
+  title={user === null ? w('newUser') : w('rolesTitle', { name: user })}
   submitLabel={w('save')}
   {validate}
   unchanged={isSame}

@@ -207,7 +207,7 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
         {#if mayChange}
           <Button testid="role-new" onclick={() => openDialog('newRole')}>{w('newRole')}</Button>
           <Button variant="primary" testid="user-new" onclick={() => openDialog('newUser')}>{w('newUser')}</Button>
-          <MoreButton label={t('common.more')} items={listRareActions} testid="users-more" />
+          <MoreButton items={listRareActions} testid="users-more" />
         {:else if canSwitchUser}
           <Button testid="users-login" onclick={() => openDialog('logIn')}>{w('logInAs')}</Button>
         {/if}
@@ -224,10 +224,10 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
   {/if}
   {#if model.isStopped}
     <EmptyState title={w('stoppedTitle')} text={w('stoppedText')} testid="users-stopped">
-      <Button onclick={() => app.navigate('overview')}>{w('openOverview')}</Button>
+      <Button onclick={() => app.navigate('overview')}>{t('outage.openOverview')}</Button>
     </EmptyState>
   {:else if model.needsLogin}
-    <EmptyState title={w('logInTitle')} text={w('logInText')} testid="users-wants-login">
+    <EmptyState title={t('login.required')} text={w('logInText')} testid="users-wants-login">
       <LoginForm {client} clusterId={cluster.id} ondone={() => void model.read()} />
       {#if can(cluster, 'processes') && cluster.certificates === undefined}
         <p class="sm faint" data-testid="login-owner">{w('logInOwner')}</p>
@@ -247,6 +247,7 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
           {#each all.filter((one) => one.kind === kind) as one (one.name)}
             <button
               type="button"
+              class="row-button"
               class:on={isSame(one, chosen)}
               aria-current={isSame(one, chosen)}
               data-testid="{kind}-row"
@@ -374,14 +375,8 @@ function saved(one: Chosen, message: 'doneUser' | 'doneRoles' | 'doneRole'): voi
   }
   nav button {
     display: grid;
-    width: 100%;
     padding: 4px var(--s-3);
     border-radius: var(--r-2);
-    text-align: left;
-    cursor: pointer;
-  }
-  nav button:hover {
-    background: var(--bg-2);
   }
   nav button.on {
     background: var(--accent-soft);

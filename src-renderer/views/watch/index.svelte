@@ -283,7 +283,7 @@ async function exportEvents(session: WatchSession): Promise<void> {
     </div>
   {:else if isStopped}
     <EmptyState title={w('stoppedTitle')} text={w('clusterStopped')} testid="watch-cluster-stopped">
-      <Button onclick={() => app.navigate('overview')}>{w('openOverview')}</Button>
+      <Button onclick={() => app.navigate('overview')}>{t('outage.openOverview')}</Button>
     </EmptyState>
   {:else}
     <EmptyState title={w('emptyTitle')} text={w('emptyText')} testid="watch-empty">

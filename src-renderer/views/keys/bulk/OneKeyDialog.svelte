@@ -162,7 +162,7 @@ function submit(event?: SubmitEvent): void {
   </form>
   {#snippet footer()}
     {#if isOver}
-      <Button variant="primary" testid="one-key-close" onclick={onclose}>{bulkMessages('close')}</Button>
+      <Button variant="primary" testid="one-key-close" onclick={onclose}>{app.i18n.t('common.close')}</Button>
     {:else}
       <div class="grow"><CommandButton {command} testid="one-key-code" /></div>
       {#if kind === 'lease' && lease}

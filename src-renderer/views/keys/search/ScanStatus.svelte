@@ -3,13 +3,14 @@ import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Meter from '#components/Meter.svelte';
 import Notice from '#components/Notice.svelte';
-import { useMessages } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import type { KeyResults } from './key-results.svelte.ts';
 import type { ScanPlan } from './key-scan.svelte.ts';
 import { keysSearchMessages } from './messages.ts';
 
 /** The line below the list that offers or follows a search or sort, and warns if its results are incomplete. */
 const { results, plan }: { results: KeyResults; plan: ScanPlan } = $props();
+const t = useT();
 const w = useMessages(keysSearchMessages);
 
 const { state: stage, progress, hits, error } = $derived(results.scan);
@@ -68,7 +69,7 @@ const startLabel = $derived.by(() => {
         icon={stage === 'running' ? 'stop' : 'search'}
         testid={stage === 'running' ? 'find-cancel' : 'find-run'}
         onclick={() => (stage === 'running' ? results.scan.cancel() : void results.runScan())}
-      >{stage === 'running' ? w('cancel') : startLabel}</Button>
+      >{stage === 'running' ? t('common.cancel') : startLabel}</Button>
     {/if}
   </div>
 {/if}

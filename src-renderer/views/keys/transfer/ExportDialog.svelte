@@ -14,7 +14,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { type ExportFormat, extensionOf } from '#contract/keys/file-formats.ts';
 import { type CommandTarget, exportCommand, fitsCommand } from '#lib/code/raftdeck.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatBytes, formatInteger } from '#lib/format.ts';
 import { isEveryKey, listedText } from '../list/listed.ts';
 import { keysStoreMessages } from '../store-messages.ts';
@@ -44,6 +44,7 @@ const {
   onclose,
 }: Props = $props();
 const app = useApp();
+const t = useT();
 const w = useMessages(keysTransferMessages);
 const bulkMessages = useMessages(keysBulkMessages);
 const storeMessages = useMessages(keysStoreMessages);
@@ -142,7 +143,7 @@ function start(): void {
     <div class="grow">
       <CommandButton {command} testid="export-code" />
     </div>
-    <Button onclick={onclose} kbd="Esc">{run.state === 'done' ? w('close') : w('cancel')}</Button>
+    <Button onclick={onclose} kbd="Esc">{run.state === 'done' ? t('common.close') : t('common.cancel')}</Button>
     <span data-autofocus>
       <Button
         variant="primary"

@@ -124,8 +124,6 @@ const en = {
   },
   unreadable: 'Cannot read the file: {error}',
   another: 'Choose another file…',
-  cancel: 'Cancel',
-  close: 'Close',
 };
 
 const zh: Translation<typeof en> = {
@@ -230,8 +228,6 @@ const zh: Translation<typeof en> = {
     '该用户无权更改 {n} 个键：{keys}。请将其从文件中删除或更改前缀；列表中显示了现有值的键也可以保留该值。',
   unreadable: '无法读取文件：{error}',
   another: '另选文件…',
-  cancel: '取消',
-  close: '关闭',
 };
 
 export const keysTransferMessages: Messages<typeof en> = { en, zh };

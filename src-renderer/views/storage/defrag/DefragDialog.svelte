@@ -7,7 +7,7 @@ import { type Columns, grow, numeric } from '#components/table/column.ts';
 import Table from '#components/table/Table.svelte';
 import type { StorageView } from '#contract/storage/view.ts';
 import { linesOf, type ShellText } from '#lib/code/command.ts';
-import { useMessages } from '#lib/context.ts';
+import { useMessages, useT } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { storageMessages } from '../messages.ts';
 import DefragImpact from './DefragImpact.svelte';
@@ -25,6 +25,7 @@ interface Props {
 }
 
 const { run, view, freeBytes, commands, start, onclose }: Props = $props();
+const t = useT();
 const w = useMessages(storageMessages);
 
 const count = $derived(run.items.length);
@@ -113,9 +114,9 @@ const columns: Columns<DefragItem> = $derived([
         {w('defragStart', { n: count })}
       </Button>
     {:else if run.finished && rest === 0}
-      <Button variant="primary" onclick={onclose}>{w('close')}</Button>
+      <Button variant="primary" onclick={onclose}>{t('common.close')}</Button>
     {:else}
-      <span data-autofocus><Button onclick={onclose} kbd="Esc">{w('cancel')}</Button></span>
+      <span data-autofocus><Button onclick={onclose} kbd="Esc">{t('common.cancel')}</Button></span>
       <Button
         variant={check.risk?.needsConsent ? 'dangerFill' : 'primary'}
         testid="defrag-start"

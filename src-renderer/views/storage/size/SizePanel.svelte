@@ -58,7 +58,7 @@ const label = $derived(
     : w('memberSize', { name: w('size'), size: formatBytes(last.dbSizeBytes), inUse: formatBytes(last.inUseBytes) }),
 );
 const series = $derived([
-  { name: w('legendSize'), figure: (sample: ClusterSample) => sample.dbSizeBytes },
+  { name: w('size'), figure: (sample: ClusterSample) => sample.dbSizeBytes },
   ...(hasFiles ? [{ name: w('inUse'), figure: (sample: ClusterSample) => sample.inUseBytes }] : []),
 ]);
 const nowX = $derived(isLive ? undefined : null);
@@ -100,7 +100,7 @@ const nowX = $derived(isLive ? undefined : null);
       <p class="chart-legend xs dim">
         {#if hasFiles}
           <span>
-            <i class="first"></i>{largest !== undefined && view.members.length > 1 ? w('largest', { name: largest.name }) : w('legendSize')}
+            <i class="first"></i>{largest !== undefined && view.members.length > 1 ? w('largest', { name: largest.name }) : w('size')}
           </span>
           <span><i class="second"></i>{w('inUse')}</span>
           {#if silent > 0}<span class="t-warn">{w('silent', { n: silent })}</span>{/if}

@@ -8,7 +8,7 @@ import type { UsageEntry } from '#contract/storage/usage.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes, equalBytes, typedBytes } from '#lib/bytes.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatBytes, formatDuration } from '#lib/format.ts';
 import { autoScanLimits } from './auto-scan.ts';
 import FileParts from './FileParts.svelte';
@@ -30,6 +30,7 @@ interface Props {
 const { model, view, heightPx, disabledReason = '', onscan = () => model.scan() }: Props = $props();
 const app = useApp();
 const access = useAccess();
+const t = useT();
 const w = useMessages(usageMessages);
 
 const MINUTE_MS = 60_000;
@@ -92,7 +93,7 @@ const toggle = $derived({
         />
       {/if}
       {#if report !== null && view !== null}
-        <IconButton size="sm" icon={isRunning ? 'stop' : 'refresh'} label={isRunning ? w('cancel') : disabledReason || w('scanAgain')} {...toggle} />
+        <IconButton size="sm" icon={isRunning ? 'stop' : 'refresh'} label={isRunning ? t('common.cancel') : disabledReason || w('scanAgain')} {...toggle} />
       {/if}
     </span>
   </div>
@@ -100,7 +101,7 @@ const toggle = $derived({
     {#if partial}<Treemap report={partial} order="bytes" {heightPx} />{/if}
     <div class={partial ? 'again running' : 'blank'} style:min-height={partial ? undefined : `${heightPx}px`}>
       <ScanStatus {model} {view} />
-      <Button title={isRunning ? '' : disabledReason} {...toggle}>{w(isRunning ? 'cancel' : 'scan')}</Button>
+      <Button title={isRunning ? '' : disabledReason} {...toggle}>{isRunning ? t('common.cancel') : w('scan')}</Button>
     </div>
     {#if partial?.isSampled}<p class="again xs dim">{w('sampledHint')}</p>{/if}
   {:else}

@@ -36,7 +36,6 @@ const t = useT();
     font-size: var(--text-sm);
     font-weight: var(--weight-medium);
     white-space: nowrap;
-    cursor: default;
   }
   button:hover {
     border-color: var(--warn);

@@ -163,7 +163,6 @@ $effect(() => {
     border-radius: var(--r-2);
     white-space: nowrap;
     line-height: var(--h-control);
-    cursor: default;
   }
   .mark {
     align-self: center;
@@ -196,7 +195,6 @@ $effect(() => {
     background: var(--bg-0);
     color: var(--fg-3);
     font-size: var(--text-sm);
-    cursor: default;
   }
   .jump:hover {
     border-color: var(--line-3);

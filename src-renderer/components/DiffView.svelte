@@ -72,7 +72,7 @@ function parts({ text, partner }: DiffRow): MarkedLine {
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls takes the focus for its keys) -->
 <div
-  class="diff fill-scroll mono"
+  class="diff focus-inside fill-scroll mono"
   class:inline={isInline}
   role="region"
   tabindex={isInline ? -1 : 0}
@@ -110,9 +110,6 @@ function parts({ text, partner }: DiffRow): MarkedLine {
     padding: 0;
     border-top: 1px solid var(--line-1);
     border-bottom: 1px solid var(--line-1);
-  }
-  .diff:focus-visible {
-    outline-offset: -2px;
   }
   .diff > div {
     display: grid;

@@ -58,7 +58,7 @@ function onkeydown(event: KeyboardEvent): void {
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions (a separator with a value is a widget) -->
 <div
-  class="divider {orientation}"
+  class="divider focus-inside {orientation}"
   style:left={isVertical ? `${share * 100}%` : undefined}
   style:top={isVertical ? undefined : `calc(${share} * (100% + var(--h-open-toast)))`}
   role="separator"
@@ -101,9 +101,6 @@ function onkeydown(event: KeyboardEvent): void {
   }
   .horizontal:hover {
     box-shadow: inset 0 2px var(--accent);
-  }
-  .divider:focus-visible {
-    outline-offset: -2px;
   }
   /* The panes are stacked in a narrow window. */
   @container pane (max-width: 760px) {

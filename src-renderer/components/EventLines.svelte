@@ -43,7 +43,7 @@ const columns: Columns<EventLine> = [
   <p class="none">{none}</p>
 {:else}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (a scrolling region has to take the focus) -->
-  <div class="scroll fill-scroll" role="log" aria-label={label} tabindex="0" data-testid={testid} {@attach scroll.attach}>
+  <div class="fill-scroll focus-inside" role="log" aria-label={label} tabindex="0" data-testid={testid} {@attach scroll.attach}>
     <Table
       {label}
       {columns}
@@ -56,9 +56,6 @@ const columns: Columns<EventLine> = [
 {/if}
 
 <style>
-  .scroll:focus-visible {
-    outline-offset: -2px;
-  }
   .none {
     padding: 0 var(--gutter);
     font-size: var(--text-sm);

@@ -30,7 +30,7 @@ const entries = $derived.by(() => {
   <Notice tone="warn" {testid}>{t('snapshot.severalEntries')}</Notice>
   <ul>
     {#each entries as entry}
-      <li>
+      <li class="with-end">
         <span class="mono sm">{displayText(entry)}</span>
         <Button size="sm" onclick={() => onchoose(entry)}>{t('snapshot.chooseEntry')}</Button>
       </li>
@@ -40,10 +40,6 @@ const entries = $derived.by(() => {
 
 <style>
   li {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) auto;
-    align-items: center;
-    gap: var(--s-3);
     padding-block: var(--s-2);
     border-bottom: 1px solid var(--line-1);
     overflow-wrap: anywhere;

@@ -58,7 +58,6 @@ const items = $derived.by((): MenuItem[] => {
     border-radius: var(--r-1);
     color: var(--fg-3);
     font-size: var(--text-xs);
-    cursor: default;
   }
   button:hover {
     background: var(--bg-3);

@@ -97,7 +97,6 @@ function clicked(event: MouseEvent): void {
     line-height: var(--lh-sm);
     font-weight: var(--weight-medium);
     white-space: nowrap;
-    cursor: default;
     flex: none;
     transition: background var(--t-fast) var(--ease);
   }

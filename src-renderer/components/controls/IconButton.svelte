@@ -60,7 +60,6 @@ let {
     border: 1px solid transparent;
     border-radius: var(--r-2);
     color: var(--fg-2);
-    cursor: default;
     transition: background var(--t-fast) var(--ease);
   }
   .icon-btn:hover {

@@ -98,7 +98,6 @@ function onkeydown(event: KeyboardEvent): void {
     color: var(--fg-2);
     font-size: var(--text-sm);
     white-space: nowrap;
-    cursor: default;
   }
   button:first-child {
     border-left: 0;

@@ -52,13 +52,10 @@ function onkeydown(event: KeyboardEvent): void {
 
 <style>
   .bar {
-    display: flex;
-    flex: none;
     /* In a narrow pane, `end` wraps to its own line. */
     flex-wrap: wrap;
     height: auto;
     padding: 0 var(--gutter);
-    border-bottom: 1px solid var(--line-1);
   }
   .list {
     display: flex;
@@ -74,7 +71,6 @@ function onkeydown(event: KeyboardEvent): void {
     border-top: 2px solid transparent;
     color: var(--fg-2);
     font-size: var(--text-sm);
-    cursor: default;
   }
   button:hover {
     color: var(--fg-1);

@@ -22,7 +22,7 @@ const { label, hint, numeric = false, sorted, onsort }: Props = $props();
   aria-sort={sorted === undefined ? undefined : (sorted ?? 'none')}
 >
   {#if onsort}
-    <button type="button" onclick={onsort}>
+    <button type="button" class="focus-inside" onclick={onsort}>
       {label}
       {#if sorted}<Icon name={sorted === 'ascending' ? 'up' : 'down'} size={11} />{/if}
     </button>
@@ -37,14 +37,10 @@ const { label, hint, numeric = false, sorted, onsort }: Props = $props();
     max-width: 100%;
     padding: 2px 0;
     border-radius: var(--r-1);
-    cursor: default;
   }
   button:hover,
   .head[aria-sort='ascending'] button,
   .head[aria-sort='descending'] button {
     color: var(--fg-1);
-  }
-  button:focus-visible {
-    outline-offset: -2px;
   }
 </style>

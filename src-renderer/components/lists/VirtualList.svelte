@@ -369,7 +369,7 @@ function onrowclick(event: MouseEvent, index: number): void {
 <div
   bind:this={scroller}
   bind:clientHeight={clientPx}
-  class="list fill-scroll sm"
+  class="list focus-inside fill-scroll sm"
   class:pointed={activeShown}
   class:lined
   role={kind}
@@ -429,9 +429,6 @@ function onrowclick(event: MouseEvent, index: number): void {
     position: relative;
     overflow-anchor: none;
     contain: strict;
-  }
-  .list:focus-visible {
-    outline-offset: -2px;
   }
   /* The row with the cursor shows the focus instead of the list. */
   .list.pointed:focus-visible {

@@ -153,7 +153,7 @@ function enter(): void {
     {:else}
       <LeaseList bind:this={list} {model} {roles} {mayLackMatches} {onrevoke} />
     {/if}
-    {#if limit !== ''}<p class="limit sm dim" data-testid="leases-limit">{limit}</p>{/if}
+    {#if limit !== ''}<p class="sm dim mt-auto border-top inset-2" data-testid="leases-limit">{limit}</p>{/if}
     {#if table.loaded && table.marked.size > 0 && isWritable}<MarkedBar {model} {onrevoke} />{/if}
   </div>
   {#if table.loaded && model.detail !== null}
@@ -184,10 +184,5 @@ function enter(): void {
   }
   .split.open {
     grid-template-columns: minmax(0, 1fr) clamp(332px, 35%, 480px);
-  }
-  .limit {
-    margin-top: auto;
-    padding: var(--s-2) var(--gutter);
-    border-top: 1px solid var(--line-1);
   }
 </style>

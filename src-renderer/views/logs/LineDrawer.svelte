@@ -72,6 +72,5 @@ function pretty(value: unknown): string {
   dd {
     overflow-wrap: anywhere;
     white-space: pre-wrap;
-    line-height: 18px;
   }
 </style>

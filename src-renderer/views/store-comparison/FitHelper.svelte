@@ -98,7 +98,7 @@ async function focusOnButton(): Promise<void> {
       <p class="faint sm">{w('ui.begin')}</p>
     {:else}
       <p class="faint sm">{w(current === null ? 'ui.answer' : 'ui.soFar')}</p>
-      <h3 class="pick" data-testid="fit-pick">{w(`pick.${advice.pick}`)}</h3>
+      <h3 class="strong lg" data-testid="fit-pick">{w(`pick.${advice.pick}`)}</h3>
       <ul>
         {#each advice.reasons as reason (reason)}
           <li>
@@ -187,7 +187,6 @@ async function focusOnButton(): Promise<void> {
   .given,
   .why {
     text-align: left;
-    cursor: default;
   }
   .given {
     color: var(--fg-1);
@@ -199,11 +198,6 @@ async function focusOnButton(): Promise<void> {
   }
   .why {
     color: var(--accent);
-  }
-  .pick {
-    font-size: var(--text-lg);
-    line-height: var(--lh-lg);
-    font-weight: var(--weight-strong);
   }
   .result ul {
     margin: var(--s-1) 0 var(--s-3);

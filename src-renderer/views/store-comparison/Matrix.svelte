@@ -108,7 +108,7 @@ function onRowKey(event: KeyboardEvent, key: string): void {
       <div class="faint" role="columnheader">{w('openHint')}</div>
       {#each model.systems as system (system)}
         <div class="store" role="columnheader">
-          <b>{SYSTEM_NAMES[system]}</b>
+          <b class="lg">{SYSTEM_NAMES[system]}</b>
           <span class="faint">{w(`purpose.${system}`)}</span>
         </div>
       {/each}
@@ -189,8 +189,6 @@ function onRowKey(event: KeyboardEvent, key: string): void {
   }
   .store b {
     display: block;
-    font-size: var(--text-lg);
-    line-height: var(--lh-lg);
     font-weight: var(--weight-strong);
   }
   .group {

@@ -79,7 +79,7 @@ function centreNearest(list: HTMLElement): void {
   <div class="complete flex-column"><AlignedDiff {diff} label={title} testid="their-diff" /></div>
 {:else if changes.length > 0}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls takes the focus for its keys) -->
-  <div class="fields mono" class:has-lines={hasLines} role="region" tabindex="0" aria-label={title} data-testid="their-fields" {@attach centreNearest}>
+  <div class="fields mono focus-inside" class:has-lines={hasLines} role="region" tabindex="0" aria-label={title} data-testid="their-fields" {@attach centreNearest}>
     {#if first > 0}<p class="note more faint">{t('common.moreRows', { n: first })}</p>{/if}
     {#each changes.slice(first, first + MAX_FIELDS) as { name, maskedName, line, from, to, isMoved }, i (i)}
       {@const isSecret = isMasked && maskedName !== null}
@@ -123,9 +123,6 @@ function centreNearest(list: HTMLElement): void {
     overflow-y: auto;
     line-height: 22px;
     overflow-wrap: anywhere;
-  }
-  .fields:focus-visible {
-    outline-offset: -2px;
   }
   .has-lines .line {
     width: 70px;

@@ -22,7 +22,7 @@ const w = useMessages(keysTransferMessages);
 <Notice tone="warn" testid="import-doubt">{w('whichFormat')}</Notice>
 <ul class="readings framed" data-testid="import-choices">
   {#each question.readings as reading (reading.format)}
-    <li aria-label={w(reading.format)} data-testid="import-reading-{reading.format}">
+    <li class="with-end" aria-label={w(reading.format)} data-testid="import-reading-{reading.format}">
       <div class="content">
         <div class="head">
           <span class="med">{w(reading.format)}</span>
@@ -50,10 +50,6 @@ const w = useMessages(keysTransferMessages);
     overflow: auto;
   }
   li {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) auto;
-    align-items: center;
-    gap: var(--s-3);
     padding: var(--s-2) var(--s-3);
   }
   li + li {

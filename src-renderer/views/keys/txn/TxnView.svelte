@@ -128,7 +128,7 @@ function onkeydown(event: KeyboardEvent): void {
         <ul data-testid="txn-recent">
           {#each recent.list as one, index (index)}
             <li>
-              <button type="button" onclick={() => draft.load(one.text)}>
+              <button type="button" class="row-button" onclick={() => draft.load(one.text)}>
                 <span class="faint tabular">{formatClockMs(one.atMs).slice(0, 8)}</span>
                 <span class="ell">{w('summary', {
                   compare: one.text.compare.length,
@@ -171,13 +171,7 @@ function onkeydown(event: KeyboardEvent): void {
     display: grid;
     grid-template-columns: 64px auto minmax(0, 1fr) auto;
     gap: var(--s-2);
-    width: 100%;
     padding: 4px 0;
-    text-align: left;
     border-top: 1px solid var(--line-1);
-    cursor: pointer;
-  }
-  li button:hover {
-    background: var(--bg-2);
   }
 </style>

@@ -130,7 +130,7 @@ function onkey(event: KeyboardEvent): void {
   </div>
 {/if}
 {#if ended.leases !== null && (hasHistory || table.unlistedEnded > 0)}
-  <p class="limit sm dim" data-testid="ended-limit">
+  <p class="sm dim mt-auto border-top inset-2" data-testid="ended-limit">
     {#if table.unlistedEnded > 0}{w('endedUnlisted', { n: table.unlistedEnded, max: MAX_ENDED_LEASES })}{/if}
     {#if hasHistory}
       {w('endedEarlier')}
@@ -145,11 +145,6 @@ function onkey(event: KeyboardEvent): void {
 {/if}
 
 <style>
-  .limit {
-    margin-top: auto;
-    padding: var(--s-2) var(--gutter);
-    border-top: 1px solid var(--line-1);
-  }
   .ended {
     container: ended / inline-size;
   }

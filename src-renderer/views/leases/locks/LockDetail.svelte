@@ -74,7 +74,7 @@ function open({ key }: Contender): void {
       <KeyName shown={lock.id} wrap />
       <CopyButton text={lock.id} label={w('copyName')} />
     </header>
-    <h2 data-testid="lock-holder">{w(`head_${kind}`, { name: name.text })}</h2>
+    <h2 class="lg" data-testid="lock-holder">{w(`head_${kind}`, { name: name.text })}</h2>
     <p class="sm dim">{about}</p>
 
     <h3 class:t-warn={state === 'stopped' || state === 'halted'}>{heading}</h3>
@@ -120,7 +120,7 @@ function open({ key }: Contender): void {
       {#each [holder, ...waiters] as one, position (displayBytes(one.key))}
         {@const { text, source } = contenderName(one, w, app.hidesValues)}
         <li data-testid="lock-contender">
-          <button type="button" title={w('openKey', { key: displayBytes(one.key) })} onclick={() => open(one)}>
+          <button type="button" class="row-button" title={w('openKey', { key: displayBytes(one.key) })} onclick={() => open(one)}>
             <span class="xs" class:faint={position > 0} class:first={position === 0}>
               {position === 0 ? w(`first_${kind}`) : position}
             </span>
@@ -162,8 +162,6 @@ function open({ key }: Contender): void {
   }
   h2 {
     margin: var(--s-1) 0 2px;
-    font-size: var(--text-lg);
-    line-height: var(--lh-lg);
     font-weight: var(--weight-strong);
   }
   h3 {
@@ -211,16 +209,10 @@ function open({ key }: Contender): void {
     grid-template-columns: 40px minmax(0, 1fr) auto;
     align-items: center;
     gap: var(--s-2);
-    width: 100%;
     min-height: var(--h-row);
     padding: 2px 0;
     border-bottom: 1px solid var(--line-1);
     font-size: var(--text-sm);
-    text-align: left;
-    cursor: pointer;
-  }
-  li button:hover {
-    background: var(--bg-2);
   }
   .first {
     color: var(--leader);

@@ -83,7 +83,7 @@ $effect.pre(() => {
         <LockList bind:this={rows} {model} />
       {/if}
       <PossibleLocks {model} />
-      <p class="method xs faint">{method}</p>
+      <p class="xs faint mt-auto inset-2">{method}</p>
     </div>
     {#if model.chosen !== null}
       {@const lock = model.chosen}
@@ -104,10 +104,6 @@ $effect.pre(() => {
   }
   .pane {
     border-right: 1px solid var(--line-1);
-  }
-  .method {
-    margin-top: auto;
-    padding: var(--s-2) var(--gutter);
   }
   .gone {
     padding: var(--s-4) var(--gutter);

@@ -27,6 +27,7 @@ let isOpen = $derived(isFound);
           <li>
             <button
               type="button"
+              class="row-button with-end"
               title={id}
               aria-current={id === model.chosenId}
               data-testid="possible-lock"
@@ -58,19 +59,9 @@ let isOpen = $derived(isFound);
     overflow: auto;
   }
   button {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) auto;
-    align-items: center;
-    gap: var(--s-3);
-    width: 100%;
     min-height: var(--h-row);
     padding: 0 var(--s-2);
     outline-offset: -2px;
-    text-align: left;
-    cursor: pointer;
-  }
-  button:hover {
-    background: var(--bg-2);
   }
   button[aria-current='true'] {
     background: var(--accent-soft);

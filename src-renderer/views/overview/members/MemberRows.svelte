@@ -45,6 +45,17 @@ const extraPx = $derived(
   rows.some(({ node }) => recoveryAction(node) !== null || node.error !== null) ? PROBLEM_PX : 0,
 );
 
+const ROLE_CLASSES: Record<Row['node']['role'], string> = {
+  leader: 't-leader med',
+  follower: 'dim',
+  candidate: 't-candidate med',
+  learner: 't-learner',
+  serving: '',
+  waiting: 't-candidate med',
+  down: 't-down med',
+  unknown: 'faint',
+};
+
 /** An unreachable remote member has no role, because it may still be running in any role. */
 function roleText({ node }: Row): string {
   const { role, process, isLearner } = node;
@@ -92,7 +103,7 @@ const columns: Columns<Row> = $derived([
 {/snippet}
 
 {#snippet roleCell(row: Row)}
-  <span class={['role', isStopped || isStuck(row.node) ? 'unknown' : row.node.role]}>{roleText(row)}</span>
+  <span class={ROLE_CLASSES[isStopped || isStuck(row.node) ? 'unknown' : row.node.role]}>{roleText(row)}</span>
 {/snippet}
 
 {#snippet addressCell({ node }: Row)}
@@ -140,27 +151,5 @@ const columns: Columns<Row> = $derived([
   }
   .second {
     --lines: 4;
-  }
-  .role.leader {
-    color: var(--leader);
-    font-weight: var(--weight-medium);
-  }
-  .role.follower {
-    color: var(--fg-2);
-  }
-  .role.waiting,
-  .role.candidate {
-    color: var(--candidate);
-    font-weight: var(--weight-medium);
-  }
-  .role.learner {
-    color: var(--learner);
-  }
-  .role.down {
-    color: var(--down);
-    font-weight: var(--weight-medium);
-  }
-  .role.unknown {
-    color: var(--fg-3);
   }
 </style>

@@ -56,7 +56,7 @@ onMount(() => {
 });
 </script>
 
-<div class="file">
+<div class="file with-end">
   <TextField
     bind:value={() => typed, type}
     label={w('file')}
@@ -79,8 +79,6 @@ onMount(() => {
 
 <style>
   .file {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) auto;
     align-items: end;
     gap: var(--s-2);
   }

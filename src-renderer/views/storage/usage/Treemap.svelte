@@ -114,7 +114,7 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
       {:else}
         <button
           type="button"
-          class="face"
+          class="face focus-inside"
           title={describe(tile, entry)}
           aria-label={describe(tile, entry)}
           tabindex={tile === focused ? 0 : -1}
@@ -192,9 +192,6 @@ function onkeydown(event: KeyboardEvent, tile: Tile): void {
   }
   button.face:hover {
     box-shadow: inset 0 0 0 1px var(--fg-2);
-  }
-  button.face:focus-visible {
-    outline-offset: -2px;
   }
   /* The end of a key distinguishes it from its neighbours, so the ellipsis goes at the start. */
   .key {

@@ -36,7 +36,7 @@ import SecretsDialog from './secrets/SecretsDialog.svelte';
 import { numberedSections, viewOf } from './sections.ts';
 import LostSnapshots from './snapshots/LostSnapshots.svelte';
 import TitleBar from './TitleBar.svelte';
-import ViewHost from './ViewHost.svelte';
+import ViewStack from './ViewStack.svelte';
 import { viewLabel } from './view-registry.ts';
 
 const { app }: { app: AppState } = $props();
@@ -284,12 +284,11 @@ onMount(() => {
       {:else if view !== null && (cluster !== null || route.kind === 'store-comparison')}
         <!-- Views read the workspace when they are created. -->
         {#if app.workspace.isLoaded}
-          {#key `${cluster === null ? '' : storageIdOf(cluster)}/${view}/${cluster?.databaseUrl ?? ''}`}
-            <ViewHost
+          {#key `${cluster === null ? '' : storageIdOf(cluster)}/${cluster?.databaseUrl ?? ''}`}
+            <ViewStack
               {app}
               {cluster}
               {view}
-              overview={app.overview.current}
               params={route.kind === 'cluster' ? route.params : app.router.paramsOf(NO_CLUSTER, view)}
             />
           {/key}

@@ -8,8 +8,8 @@ import EmptyState from '#components/EmptyState.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { ViewEntry } from '#components/view-entry.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { setVia, useMessages, useT } from '#lib/context.ts';
+import { setIsShown } from '#lib/shown.svelte.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { setViewScope } from '#lib/workspace/view-state.svelte.ts';
 import { type AppState, NO_CLUSTER } from './app-state.svelte.ts';
@@ -23,15 +23,18 @@ interface Props {
   /** Null for the store comparison, which needs no cluster. */
   cluster: ClusterSummary | null;
   view: string;
-  overview: ClusterOverview | null;
+  /** Those of the view that is shown. */
   params: ViewParams;
+  isShown: boolean;
 }
 
-const { app, cluster: given, view, overview, params }: Props = $props();
+const { app, cluster: given, view, params, isShown }: Props = $props();
+const overview = $derived(app.overview.current);
 const cluster = $derived.by(pinCluster(() => given));
 const t = useT();
 const w = useMessages(aboutAppMessages);
 setVia(() => cluster?.via);
+setIsShown(() => isShown);
 
 // The props already name the next view while this one is being destroyed.
 const mounted = untrack(() => ({ clusterId: cluster?.id ?? NO_CLUSTER, view }));

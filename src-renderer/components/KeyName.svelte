@@ -1,5 +1,6 @@
 <script lang="ts">
 import { percentDecoded } from '#common/keys/percent-escapes.ts';
+import { whileShown } from '#lib/shown.svelte.ts';
 import {
   endingOf,
   foldersOf,
@@ -54,7 +55,7 @@ const runs = $derived(
 /** Most keys have nothing to mark, and a list renders thousands of them a second. */
 const isPlain = $derived(!/[\\% \u3000]/.test(shown));
 
-$effect(() => (visible === undefined && !wrap ? addName(name) : undefined));
+whileShown(() => (visible === undefined && !wrap ? addName(name) : undefined));
 </script>
 
 {#if wrap}

@@ -1,7 +1,8 @@
 import { poll } from './poll.ts';
+import { whileShown } from './shown.svelte.ts';
 
 /**
- * The latest result of a call that is repeated while its component exists and the window is visible. It starts again, without a value, when the
+ * The latest result of a call that is repeated while its view is shown and the window is visible. It starts again, without a value, when the
  * state that `input` reads changes. A failed call clears the value, so that nothing stale is shown.
  */
 export class Polled<Input, Value> {
@@ -10,7 +11,7 @@ export class Polled<Input, Value> {
 
   constructor(intervalMs: number, input: () => Input, read: (input: Input) => Promise<Value>) {
     const current = $derived.by(input);
-    $effect(() => {
+    whileShown(() => {
       const of = current;
       let isActive = true;
       this.value = null;

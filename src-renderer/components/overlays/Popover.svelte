@@ -1,5 +1,6 @@
 <script lang="ts" module>
 import { keystrokeOf } from '#lib/keystroke.ts';
+import { useIsShown } from '#lib/shown.svelte.ts';
 /** The element or position that a popover attaches to. It gets the focus when the popover closes. */
 export type Anchor = Pick<HTMLElement, 'focus' | 'getBoundingClientRect'>;
 </script>
@@ -38,6 +39,11 @@ const EDGE_PX = 8;
 let element: HTMLDivElement | undefined = $state();
 let top = $state(0);
 let left = $state(0);
+const isViewShown = useIsShown();
+
+$effect(() => {
+  if (open && !isViewShown()) onclose();
+});
 
 // `popover="auto"` provides the top layer, light dismissal and Esc.
 $effect(() => {

@@ -1,3 +1,4 @@
+import { whileShown } from '#lib/shown.svelte.ts';
 import { whenVisible } from '#lib/visibility.ts';
 import type { RowRequests } from './row-requests.ts';
 
@@ -12,14 +13,14 @@ interface Lookup<Item, Result> {
   repeatAfterMs: (result: Result) => number | null;
 }
 
-/** The latest result of a row's request, while the window is visible. Create it during component initialisation. */
+/** The latest result of a row's request, while its view is visible. Create it during component initialisation. */
 export class RowLookup<Item, Result> {
   readonly #identity: string | null;
   #found = $state.raw<{ of: string; result: Result } | null>(null);
 
   constructor({ identity, item, requests, delayMs, repeatAfterMs }: Lookup<Item, Result>) {
     this.#identity = $derived.by(identity);
-    $effect(() => {
+    whileShown(() => {
       const of = this.#identity;
       if (of === null) return undefined;
       let withdraw = (): void => {};

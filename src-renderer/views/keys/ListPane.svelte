@@ -13,6 +13,7 @@ import type { BulkScope } from '#contract/keys/bulk.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { afterLastRow } from '#lib/last-row.svelte.ts';
 import { focusPart, isFocusLost } from '#lib/lost-focus.ts';
+import { useIsShown } from '#lib/shown.svelte.ts';
 import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import type { BulkKind } from './bulk/bulk-model.svelte.ts';
 import type { KeysModel } from './keys-model.svelte.ts';
@@ -49,6 +50,7 @@ interface Props {
 
 const { model, cluster, menus, refusal, children }: Props = $props();
 const app = useApp();
+const isShown = useIsShown();
 const w = useMessages(keysMessages);
 const listMessages = useMessages(keysListMessages);
 const menuMessages = useMessages(keysMenuMessages);
@@ -128,9 +130,9 @@ useLiveList(
   {
     tree: () => (isTree && results.count > 0 ? tree : null),
     viewport: () => (results.count > 0 ? viewport : { from: 0, to: 0 }),
-    isVisible: () => model.panel === 'list' && visibility === 'visible',
+    isVisible: () => isShown() && model.panel === 'list' && visibility === 'visible',
     hidesValues: () => app.hidesValues,
-    showsValues: () => columns.value || columns.size,
+    showsValues: () => isShown() && (columns.value || columns.size),
     isHeld: () =>
       menu !== null ||
       model.dialog !== null ||

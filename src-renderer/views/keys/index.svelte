@@ -1,5 +1,5 @@
 <script lang="ts">
-import { onDestroy, tick, untrack } from 'svelte';
+import { tick, untrack } from 'svelte';
 import Notice from '#components/Notice.svelte';
 import OperationsNotice from '#components/operations/OperationsNotice.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
@@ -11,6 +11,7 @@ import { displayBytes, displayText } from '#lib/bytes.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import { acceptFiles, isSnapshotFile } from '#lib/file-drop.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
+import { useIsShown, whileShown } from '#lib/shown.svelte.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { cacheKeys } from './cached-keys.svelte.ts';
 import ChangesBar from './changes/ChangesBar.svelte';
@@ -46,12 +47,13 @@ const menuMessages = useMessages(keysMenuMessages);
 const storeMessages = useMessages(keysStoreMessages);
 const writeText = useMessages(writeMessages);
 const access = useAccess();
+const isShown = useIsShown();
 
 const clusterId = untrack(() => cluster.id);
 const cached = untrack(() => cacheKeys(app, client, cluster));
 const { model } = cached;
 $effect.pre(() => {
-  if (cluster.id === clusterId) cached.update(cluster, access);
+  if (isShown() && cluster.id === clusterId) cached.update(cluster, access);
 });
 const { browser, mode } = model;
 const { pages, opened } = browser;
@@ -76,16 +78,15 @@ function textOf(why: Refusal | null): string | null {
   return why === 'past' ? pastMessages('readOnly') : null;
 }
 
-// Request the keys now, so that the cluster works while the view is being mounted.
-let shown = untrack(() => params);
-void untrack(() => model.activateView(shown));
-void untrack(() => revertLinkedEdit(app, model, shown));
-// The route can change while the view is mounted.
-$effect(() => {
-  if (params !== shown) untrack(() => void model.applyParams(params));
-  shown = params;
+let applied: ViewParams;
+// The keys are requested first, so that the cluster works while the view is being rendered.
+$effect.pre(() => (isShown() ? untrack(activate) : undefined));
+// The route can change while the view is shown.
+whileShown(() => {
+  if (params !== applied) untrack(() => void model.applyParams(params));
+  applied = params;
 });
-$effect(() => {
+whileShown(() => {
   if (opened.isSwitching) return;
   const now = model.params;
   untrack(() => app.setRouteParams(clusterId, 'keys', now, model.isStepFrom(params)));
@@ -94,34 +95,29 @@ $effect(() => {
   if (!opened.isSwitching || opened.next !== null) return undefined;
   return afterFrame(() => opened.finishSwitch());
 });
-$effect(() => finishSwitchOnInput(browser));
+whileShown(() => finishSwitchOnInput(browser));
 $effect(() => {
   const operations = model.operations.all ?? [];
   untrack(() => {
     for (const { from, to } of model.bookmarks.followUndos(operations)) model.tabs.follow(from, to);
   });
 });
-$effect(() => {
+whileShown(() => {
   const now = outage;
   untrack(() => model.reloadOnRecovery(now));
 });
-$effect(() => {
+whileShown(() => {
   if (access.readable.length > 0) untrack(() => model.listReadableKeys());
 });
 $effect(() => {
   const { detail } = opened;
   if (detail !== null) untrack(() => browser.results.scan.renew(detail));
 });
-$effect(() => {
+whileShown(() => {
   if (!model.readsLevels) untrack(() => model.listIfNeeded());
 });
 $effect(() => model.tabs.closeHiddenPreview());
-$effect(() => model.retryLater());
-onDestroy(() => {
-  const isRouteBehind = browser.isSwitching;
-  model.deactivateView();
-  if (isRouteBehind) app.setRouteParams(clusterId, 'keys', model.params, false);
-});
+whileShown(() => model.retryLater());
 // The first key must not wait for the editor's code.
 $effect(() => (pages.loaded ? preloadEditor() : undefined));
 
@@ -173,7 +169,7 @@ const back = {
   when: () => isAway,
   run: returnToList,
 };
-$effect(() => registerAll(app.shortcuts, [...shortcuts, back]));
+whileShown(() => registerAll(app.shortcuts, [...shortcuts, back]));
 const offered = $derived(
   palette.filter(({ id }) => {
     if (id === 'keys.txn') return can(cluster, 'transactions');
@@ -182,7 +178,19 @@ const offered = $derived(
     return model.isWritable || !WRITE_ACTIONS.includes(id);
   }),
 );
-$effect(() => app.offer(() => [...objectActions(app, model, menus), ...offered]));
+whileShown(() => app.offer(() => [...objectActions(app, model, menus), ...offered]));
+
+/** Starts a visit of the view, and returns a function that ends it. */
+function activate(): () => void {
+  applied = params;
+  void model.activateView(params);
+  void revertLinkedEdit(app, model, params);
+  return () => {
+    const isRouteBehind = browser.isSwitching;
+    model.deactivateView();
+    if (isRouteBehind) app.setRouteParams(clusterId, 'keys', model.params, false);
+  };
+}
 
 function withScope(run: (scope: BulkScope) => void): void {
   const scope = model.currentScope;
@@ -233,7 +241,7 @@ function returnToList(): void {
   {#if model.past !== null && panel === 'list'}
     <PastBar model={model.past} {browser} onback={actions.past} />
   {/if}
-  {#if panel === 'txn'}
+  {#if panel === 'txn' && isShown()}
     <TxnView
       {client}
       clusterId={cluster.id}
@@ -270,7 +278,7 @@ function returnToList(): void {
   <ChangesBar {model} {client} {cluster} {preferences} finishMerge={() => pane?.finishMerge() ?? true} onback={focusList} />
 </div>
 
-{#if model.dialog !== null}
+{#if model.dialog !== null && isShown()}
   {#key model.dialog}
     <KeysDialogs {model} dialog={model.dialog} {cluster} {preferences} {refusal} onfocus={focusList} />
   {/key}

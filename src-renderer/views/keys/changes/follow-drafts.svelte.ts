@@ -2,6 +2,7 @@ import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { FollowedKeys } from '#contract/keys/live.ts';
+import { whileShown } from '#lib/shown.svelte.ts';
 import type { Draft } from '../detail/drafts/draft.svelte.ts';
 import type { Editor } from '../detail/drafts/editor.svelte.ts';
 import { keyAfter } from '../list/listed.ts';
@@ -35,7 +36,7 @@ export function followDrafts(
     hasFailedRead = reads.some(({ status }) => status === 'rejected');
   }
 
-  $effect(() => {
+  whileShown(() => {
     if (expectations === '') return undefined;
     const keys = untrack(() => followed.map(({ key }) => key));
     const spans = keys.map((key) => ({ from: key, until: keyAfter(key), limit: 1 }));

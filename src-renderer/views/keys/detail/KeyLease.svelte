@@ -6,6 +6,7 @@ import { useApp, useMessages } from '#lib/context.ts';
 import { formatTtl } from '#lib/format.ts';
 import { poll } from '#lib/poll.ts';
 import { Scheduler } from '#lib/scheduler.ts';
+import { whileShown } from '#lib/shown.svelte.ts';
 import { keysMessages } from '../messages.ts';
 import { LeaseClock, READ_EVERY_MS } from './lease-clock.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
@@ -35,7 +36,7 @@ const left = $derived(clock?.secondsLeft(app.nowMs) ?? null);
 const isOver = $derived(clock !== null && (clock.hasEnded || left === 0));
 
 // Poll the lease while its key is shown, because any client can renew it.
-$effect(() => {
+whileShown(() => {
   if (isPast) {
     clock = null;
     return;
@@ -49,7 +50,7 @@ $effect(() => {
     next.dispose();
   };
 });
-$effect(() => {
+whileShown(() => {
   if (!isOver) return;
   const rereading = new Scheduler(() => void refresh(), GRACE_MS);
   rereading.schedule();

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { onDestroy, onMount, untrack } from 'svelte';
+import { untrack } from 'svelte';
 import { type ContractClient, errorText } from '#api/client.ts';
 import ChangeAuthor from '#components/clients/ChangeAuthor.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -19,6 +19,7 @@ import type { KeyDetail } from '#contract/keys/rows.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
 import { reveal } from '#lib/reveal.ts';
+import { useIsShown, whileShown } from '#lib/shown.svelte.ts';
 import { unowned } from '#lib/unowned.svelte.ts';
 import { discardMerge, discardWithUndo } from '../changes/discard.ts';
 import { keyChangesMessages } from '../changes/messages.ts';
@@ -94,6 +95,7 @@ const {
   onrestore,
 }: Props = $props();
 const app = useApp();
+const isShown = useIsShown();
 const t = useT();
 const w = useMessages(keyDetailMessages);
 const viewMessages = useMessages(keysMessages);
@@ -137,7 +139,7 @@ const live = untrack(() => new LiveKey(client, clusterId));
 const isFollowed = $derived(
   browser.past === null && app.cluster !== null && can(app.cluster, 'watch'),
 );
-$effect(() => {
+whileShown(() => {
   const followed = isFollowed && !opened.isDenied && !opened.isSwitching ? key : null;
   if (followed === null) return undefined;
   return untrack(() => live.followKey(followed, () => opened.update(), opened.revisionOfRead));
@@ -182,7 +184,14 @@ $effect(() => {
   const isUnreadable = draft === null && (isGone || opened.state.kind === 'failed');
   if (isOtherKey || isUnreadable) untrack(() => typeAhead.cancel());
 });
-onDestroy(() => typeAhead.cancel());
+// A hidden pane has no dialog, nothing that the user has revealed, and no older version.
+whileShown(() => () => {
+  typeAhead.cancel();
+  dialog = null;
+  model.reveal(false);
+  model.tab = 'value';
+  begun = null;
+});
 // This also covers a draft without changes, which the save bar does not follow.
 $effect(() => {
   if (draft === null || opened.reloading || (detail === null && !isGone)) return;
@@ -190,20 +199,20 @@ $effect(() => {
   untrack(() => void editor.observe(of, current));
 });
 
-onMount(() => void decoding.decoder.refresh());
+whileShown(() => untrack(() => void decoding.decoder.refresh()));
 
 const editing = { id: 'keys.edit', label: () => viewMessages('edit'), icon: 'edit', run: edit };
 const history = {
   label: () => w('openHistory'),
   run: () => model.toggleHistory(),
 };
-$effect(() =>
+whileShown(() =>
   registerAll(
     app.shortcuts,
     hasHistory ? [{ keys: 'h', group: () => viewMessages('title'), ...history }] : [],
   ),
 );
-$effect(() =>
+whileShown(() =>
   app.offer(() =>
     key === null
       ? []
@@ -293,7 +302,7 @@ function choose(next: ViewKind | 'auto'): void {
 <!-- Another tab may have changed the key while this tab was hidden. -->
 <svelte:document
   onvisibilitychange={() => {
-    if (document.hidden) return;
+    if (document.hidden || !isShown()) return;
     void decoding.decoder.refresh();
     if (detail !== null) void opened.reload();
   }}
@@ -422,6 +431,8 @@ function choose(next: ViewKind | 'auto'): void {
         <EmptyState title={valueText('masked')} text={w('draftMasked')} testid="draft-masked">
           <RevealButton isRevealed={false} onchange={() => (model.revealedDraft = draft)} />
         </EmptyState>
+      {:else if draft !== null && !isShown()}
+        <!-- An editor has shortcuts, and shows credentials without a mask. -->
       {:else if draft?.merge}
         {@const { version: { theirs }, model: merged } = draft.merge}
         {@const exits = {

@@ -5,6 +5,7 @@ import type { MenuItem } from '#components/overlays/Menu.svelte';
 import Popover from '#components/overlays/Popover.svelte';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
+import { whileShown } from '#lib/shown.svelte.ts';
 import type { KeysActions } from '../keys-actions.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import BookmarkList from '../list/BookmarkList.svelte';
@@ -81,7 +82,7 @@ const settings: MenuItem[] = $derived([
 ]);
 
 // The other items of the menu are offered in keys-actions.ts.
-$effect(() =>
+whileShown(() =>
   app.offer(() =>
     [bookmarks, compare, ...settings].map(({ id, label, icon = 'more', run }) => ({
       id: `keys.${id}`,

@@ -8,6 +8,7 @@ import UnsavedDot from '#components/UnsavedDot.svelte';
 import { registerCloseTab } from '#lib/close-tab.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
+import { whileShown } from '#lib/shown.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import ComparePane from './ComparePane.svelte';
 import type { KeyTab } from './key-tabs.svelte.ts';
@@ -88,10 +89,10 @@ const commands = [
   command('keep', 'k', keep),
   { ...command('menu', 'c', () => {}), run: () => (isMenuOpen = true) },
 ];
-$effect(() => keepOnOpeningDoubleClick(tabs));
-$effect(() => registerAll(app.shortcuts, commands));
-$effect(() => registerCloseTab(app, closeCommand));
-$effect(() => app.offer(() => commands.filter(({ when }) => when())));
+whileShown(() => keepOnOpeningDoubleClick(tabs));
+whileShown(() => registerAll(app.shortcuts, commands));
+whileShown(() => registerCloseTab(app, closeCommand));
+whileShown(() => app.offer(() => commands.filter(({ when }) => when())));
 
 const items = $derived.by((): MenuItem[] => {
   if (active === null) return [];

@@ -2,6 +2,7 @@ import { untrack } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import { useApp } from '#lib/context.ts';
+import { whileShown } from '#lib/shown.svelte.ts';
 import { LiveKey } from '../detail/live-key.svelte.ts';
 import { OpenKey } from '../detail/open-key.svelte.ts';
 import type { SeenKeys } from '../detail/seen-keys.ts';
@@ -25,13 +26,13 @@ export class FollowedKey {
     this.live = new LiveKey(client, clusterId, rereadMs);
     const { key, revision } = $derived(target());
     const isLive = $derived(revision === null && app.cluster !== null && can(app.cluster, 'watch'));
-    $effect(() => {
+    whileShown(() => {
       if (key === null) return undefined;
       opened.pinned = revision;
       untrack(() => void opened.open(key));
       return () => opened.close();
     });
-    $effect(() => {
+    whileShown(() => {
       if (key === null || !isLive || opened.isDenied) return undefined;
       return untrack(() => this.live.followKey(key, () => opened.update(), opened.revisionOfRead));
     });

@@ -4,6 +4,7 @@ import { APP_SHORTCUTS } from '#contract/app/shared.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
 import { registerAll, useApp, useMessages } from '#lib/context.ts';
 import { keystrokeOf, usesAltGr } from '#lib/keystroke.ts';
+import { whileShown } from '#lib/shown.svelte.ts';
 import { keysMessages } from '../../messages.ts';
 import type { ViewerTyping } from '../drafts/viewer-typing.svelte.ts';
 import type { Issue } from '../issue.ts';
@@ -205,7 +206,7 @@ $effect(() => {
   previousPx = heightPx;
 });
 
-$effect(() =>
+whileShown(() =>
   registerAll(app.shortcuts, [
     {
       keys: APP_SHORTCUTS.find,

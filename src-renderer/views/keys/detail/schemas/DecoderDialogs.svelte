@@ -2,6 +2,7 @@
 import EncryptionDialog from '#components/kubernetes/EncryptionDialog.svelte';
 import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
 import { useApp, useMessages } from '#lib/context.ts';
+import { whileShown } from '#lib/shown.svelte.ts';
 import { decoderMessages } from './messages.ts';
 import SchemasDialog from './SchemasDialog.svelte';
 
@@ -19,7 +20,7 @@ const w = useMessages(decoderMessages);
 
 const onclose = () => (dialog = null);
 
-$effect(() =>
+whileShown(() =>
   app.offer(() => [
     {
       id: 'keys.schemas',

@@ -21,6 +21,22 @@ export class CodedError<Code extends string = string> extends Error {
   }
 }
 
+/** Returns whether a thrown value is a CodedError with one of these codes. */
+export function hasCode<Code extends string>(
+  error: unknown,
+  ...codes: Code[]
+): error is CodedError<Code> {
+  return error instanceof CodedError && codes.includes(error.code);
+}
+
+/** Returns a handler for a promise's `catch` that turns the error with this code into `fallback`, and rethrows any other. */
+export function fallbackOn<const T>(code: string, fallback: T): (error: unknown) => T {
+  return (error) => {
+    if (hasCode(error, code)) return fallback;
+    throw error;
+  };
+}
+
 /** Returns the English message of any thrown value. */
 export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
@@ -46,8 +62,8 @@ export class StacklessError extends Error {
 
 /** Returns the code of a system error, such as ENOENT, or undefined for any other value. */
 export function systemErrorCode(error: unknown): string | undefined {
-  const hasCode = error instanceof Error && 'code' in error;
-  return hasCode && typeof error.code === 'string' ? error.code : undefined;
+  const isSystemError = error instanceof Error && 'code' in error;
+  return isSystemError && typeof error.code === 'string' ? error.code : undefined;
 }
 
 /** Returns whether a write failed for lack of space, or on a quota or a file size limit. */

@@ -1,5 +1,5 @@
 import { type Clock, systemClock } from '#base/clock.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { LoginGate } from './connect/login-gate.ts';
 import { RemoteError } from './errors.ts';
 
@@ -105,7 +105,7 @@ export class TokenKeeper {
       return text;
     } catch (error) {
       // A login that a tunnel has rejected is counted by that tunnel.
-      const isWrongPassword = error instanceof CodedError && error.code === 'Unauthenticated';
+      const isWrongPassword = hasCode(error, 'Unauthenticated');
       if (isWrongPassword) this.logins.recordFailure(error);
       throw error;
     } finally {

@@ -1,7 +1,7 @@
 import type { ClientDuplexStream } from '@grpc/grpc-js';
 import { type Clock, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
-import { CodedError } from '#base/errors.ts';
+import { CodedError, hasCode } from '#base/errors.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import {
   type LeaseKeepAliveRequest,
@@ -50,7 +50,7 @@ export async function renewOnce(
       if (TTL > 0) return TTL;
       throw failure('NotFound', remoteMessage('leaseGone'));
     } catch (error) {
-      if (error instanceof CodedError && error.code === 'NotFound') throw error;
+      if (hasCode(error, 'NotFound')) throw error;
       // A renewal is idempotent, so it is safe to retry after any outcome.
       connection.report(channel, false);
       last = error instanceof CodedError ? error : toRemoteError(error, context);

@@ -1,7 +1,6 @@
 /** Connects a command to a data folder, through the running app if there is one. A command never serves another. */
 
-import { CodedError } from '#base/errors.ts';
-import type { ContractErrorCode } from '#contract/errors.ts';
+import { CodedError, hasCode } from '#base/errors.ts';
 import type { AppOptions } from '#services/app/app.ts';
 import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import type { SupervisorErrorCode } from '#supervisor/errors.ts';
@@ -49,7 +48,7 @@ export async function withDataFolder<T>(
     return await work(client, isOwn);
   } catch (error) {
     client.throwIfFailed();
-    throw isUnconfirmed(error) ? withHint(error) : error;
+    throw hasCode(error, 'Unconfirmed') ? withHint(error) : error;
   } finally {
     client.close();
     await close();
@@ -113,10 +112,6 @@ async function open({
     }
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
-}
-
-function isUnconfirmed(error: unknown): error is CodedError<ContractErrorCode> {
-  return error instanceof CodedError && error.code === 'Unconfirmed';
 }
 
 function withHint(error: CodedError): CodedError {

@@ -8,7 +8,7 @@ import { WebSocket } from 'ws';
 import type { z } from 'zod';
 import { type Clock, sleep, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { remoteMessage } from '#messages/remote.ts';
 import { apiAgent, TIMEOUT_MS } from './api-agent.ts';
 import { type Credentials, credentialsOf } from './credentials.ts';
@@ -111,7 +111,7 @@ export class ApiServer implements Disposable {
     try {
       return await action(login);
     } catch (error) {
-      const isUnknown = error instanceof CodedError && error.code === 'Unauthenticated';
+      const isUnknown = hasCode(error, 'Unauthenticated');
       if (!isUnknown || isRetry) throw unreachable(login.server, error);
       this.dispose();
       return this.#withLogin(action, true);

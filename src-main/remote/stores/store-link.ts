@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { CodedError, errorMessage, hasCode } from '#base/errors.ts';
 import { connectTls } from '#base/tls-client.ts';
 import { untilAborted } from '#base/until-aborted.ts';
 import { driverMessage } from '#messages/store-drivers.ts';
@@ -17,7 +17,7 @@ const LOST_CODES = ['ECONNRESET', 'EPIPE', 'ERR_STREAM_DESTROYED'];
 
 /** Returns whether another server, or a new connection, may succeed. */
 export function isTransient(error: unknown): boolean {
-  return error instanceof CodedError && (error.code === 'Unavailable' || error.code === 'Timeout');
+  return hasCode(error, 'Unavailable', 'Timeout');
 }
 
 /** One server of a store. It opens connections, and builds the errors that name the server. */

@@ -1,5 +1,6 @@
 /** Reads the evidence of a key range's history, without making the server load values that may be large. */
 import { createHash } from 'node:crypto';
+import { fallbackOn } from '#base/errors.ts';
 import { crosses } from '#base/threshold.ts';
 import type { KeyVersion, LogLead, RangeState } from '#contract/watch/watch.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
@@ -146,13 +147,8 @@ async function countAt(
   revision: number,
   options: CallOptions,
 ): Promise<number | null> {
-  try {
-    const request = { key: Buffer.from(key), revision, countOnly: true };
-    return (await etcd.range(request, options)).count;
-  } catch (error) {
-    if (error instanceof RemoteError && error.code === 'Compacted') return null;
-    throw error;
-  }
+  const request = { key: Buffer.from(key), revision, countOnly: true };
+  return etcd.range(request, options).then(({ count }) => count, fallbackOn('Compacted', null));
 }
 
 /** The hash is short, because it is saved to a file and the value may be a secret. */

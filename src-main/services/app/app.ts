@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { type Clock, systemClock } from '#base/clock.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
 import type { AppCommand, AppInfo } from '#contract/app/app.ts';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -216,7 +216,7 @@ async function openRegistry(
         hostKind === 'cli' ? command.join(' ') : undefined,
       );
     } catch (error) {
-      const isBusy = error instanceof CodedError && error.code === 'DataDirBusy';
+      const isBusy = hasCode(error, 'DataDirBusy');
       if (!isBusy || onBusy?.(error.message) !== true) throw error;
     }
     await new Promise<void>((resolve) => clock.setTimer(LOCK_RETRY_MS, resolve));

@@ -1,4 +1,4 @@
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { errorMessage, hasCode } from '#base/errors.ts';
 import { isServed } from '#common/overview/served.ts';
 import type { Started } from '#contract/clusters/setup.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -98,7 +98,7 @@ export async function startOnOtherPeerPorts(
     await moveNodes(cluster, moved, quorum);
   } catch (error) {
     await start().catch((failed: unknown) => {
-      if (!(failed instanceof CodedError) || failed.code !== 'PortInUse') throw failed;
+      if (!hasCode(failed, 'PortInUse')) throw failed;
       // The usual hint names --other-ports, which would fail in the same way.
       const hint = setupMessage('peersNotMovedHint', { cause: errorMessage(error) });
       throw failure('PortInUse', failed.text, hint);

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { equalBytes } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { type WrittenLease, writtenLease } from '#common/leases/written-lease.ts';
 import { allows, decide, isWrite, withholdsLeased } from '#common/plans/verdict.ts';
 import { MAX_CHEAP_SUMMARY_BYTES, NO_SUMMARY } from '#common/values/summary-sizes.ts';
@@ -93,8 +93,7 @@ export class Comparison {
       try {
         return await this.#scan(report, names);
       } catch (error) {
-        const isCompacted = error instanceof CodedError && error.code === 'Compacted';
-        if (!isCompacted || !isCurrent || restarts === MAX_RESTARTS) throw error;
+        if (!hasCode(error, 'Compacted') || !isCurrent || restarts === MAX_RESTARTS) throw error;
       }
     }
   }

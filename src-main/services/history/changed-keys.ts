@@ -1,6 +1,6 @@
 /** Finds exactly the keys that revisions changed, whatever a page of the history has listed for them. */
 import { compareBytes } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { crosses } from '#base/threshold.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type {
@@ -14,7 +14,7 @@ import { nameOf } from '../keys/key-lookup.ts';
 import { revisionNow } from '../keys/keys.ts';
 import { KeyListing, keyOf } from '../keys/revisions/key-listing.ts';
 import { planCheapReplay } from '../keys/revisions/replay-guard.ts';
-import { addChange, emptyEntry, isCompacted, previousUnknown } from './entry.ts';
+import { addChange, emptyEntry, previousUnknown } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';
 import { type KeyRanges, listedRanges, rangeOfFilter } from './listed-ranges.ts';
 import { listRevisions } from './net/listed-revisions.ts';
@@ -169,7 +169,7 @@ async function replayOrList(
 }
 
 function rethrow(error: unknown, { after }: RevisionSpan): never {
-  throw isCompacted(error) ? previousUnknown(after + 1) : error;
+  throw hasCode(error, 'Compacted') ? previousUnknown(after + 1) : error;
 }
 
 /** Returns null if a proxy does not prove that the replay is complete. */
@@ -194,7 +194,7 @@ async function replaySpan(
       signal,
     );
   } catch (error) {
-    if (error instanceof CodedError && error.code === 'Unsupported') return null;
+    if (hasCode(error, 'Unsupported')) return null;
     throw error;
   }
   return [...changes.values()];

@@ -1,7 +1,7 @@
 /** Builds one entry of the history, and reads the values of its changes. */
 
 import { startsWith } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { sharedFolder, sharedPrefix } from '#common/keys/folders.ts';
 import {
   type ChangedValues,
@@ -70,7 +70,7 @@ export async function readValues(
       ...(formerLease && { formerLease }),
     };
   } catch (error) {
-    throw isCompacted(error) ? previousUnknown(revision) : error;
+    throw hasCode(error, 'Compacted') ? previousUnknown(revision) : error;
   }
 }
 
@@ -86,8 +86,4 @@ export function requirePrevious(
 export function previousUnknown(revision: number): Error {
   const message = historyMessage('previousUnknown', { revision });
   return failure('Compacted', message, historyMessage('previousUnknownHint'));
-}
-
-export function isCompacted(error: unknown): boolean {
-  return error instanceof CodedError && error.code === 'Compacted';
 }

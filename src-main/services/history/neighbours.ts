@@ -1,4 +1,6 @@
 /** Reads the unselected changes around a selection, whatever the caller's filter and search leave out. */
+
+import { fallbackOn } from '#base/errors.ts';
 import { gapsOf, MAX_PAUSE, MIN_RUN_ENTRIES, PACE_FACTOR } from '#common/changes/run-rules.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import {
@@ -23,7 +25,7 @@ import { readValues } from './entry.ts';
 import { isSameValue } from './key-revert.ts';
 import { listedRanges, rangeOfFilter, readableUnder } from './listed-ranges.ts';
 import type { PageSource } from './page.ts';
-import { isExpensive, readHistory } from './read-history.ts';
+import { readHistory } from './read-history.ts';
 
 /** The keys outside a filter are listed only up to this number, because the user has not asked for them. */
 export const MAX_OTHER_KEYS = 25_000;
@@ -175,10 +177,9 @@ async function readEntries(
   };
   for (let upTo = span.upTo, compactedAt = 0; upTo > Math.max(after, compactedAt);) {
     const input = { clusterId: '', filter, after, upTo, compactedAt, ...rules };
-    const page = await readHistory(source, input, signal, mayList).catch((error: unknown) => {
-      if (isExpensive(error)) return null;
-      throw error;
-    });
+    const page = await readHistory(source, input, signal, mayList).catch(
+      fallbackOn('Expensive', null),
+    );
     if (page === null) return undefined;
     entries.push(...page.entries.filter(({ revision }) => !selected.has(revision)));
     if (isEnough?.(entries)) break;

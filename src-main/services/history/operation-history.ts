@@ -1,5 +1,5 @@
 /** Reads the changes of an operation from its journal. */
-import { CodedError } from '#base/errors.ts';
+import { fallbackOn } from '#base/errors.ts';
 import { summaryOf } from '#common/values/summary.ts';
 import type {
   ChangedValues,
@@ -77,11 +77,5 @@ function spansOf(revisions: ReadonlySet<number>): RevisionSpan[] {
 
 /** After a restore, the operation's revision numbers belong to other changes. */
 async function isInHistory({ etcd }: HistorySource, journal: OperationFile): Promise<boolean> {
-  try {
-    await checkSameCluster(etcd, journal);
-    return true;
-  } catch (error) {
-    if (error instanceof CodedError && error.code === 'FailedPrecondition') return false;
-    throw error;
-  }
+  return checkSameCluster(etcd, journal).then(() => true, fallbackOn('FailedPrecondition', false));
 }

@@ -1,4 +1,6 @@
 /** Finds what a revert leaves in place: keys outside its filter, the copies of a move, and neighbouring changes. */
+
+import { hasCode } from '#base/errors.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { OtherKeys } from '#contract/history/history.ts';
@@ -13,7 +15,6 @@ import {
   readGroup,
   readSpan,
 } from './changed-keys.ts';
-import { isCompacted } from './entry.ts';
 import { type HistorySource, passes } from './events.ts';
 import { listedRanges, rangeOfFilter, readableUnder } from './listed-ranges.ts';
 import { findNeighbours, MAX_OTHER_KEYS, sharedFolderOf } from './neighbours.ts';
@@ -94,7 +95,7 @@ async function findCopies(
     return (await isCheap(source, query, signal)) ? readSpan(source, query, signal) : [];
   };
   const changes = await read(after - margin).catch((error: unknown) => {
-    if (!isCompacted(error)) throw error;
+    if (!hasCode(error, 'Compacted')) throw error;
     return read(after);
   });
   const selected = new Set(members.map(({ revision }) => revision));

@@ -1,5 +1,6 @@
 /** Chooses between a replay and net changes for a page of the history, and detects a replaced cluster. */
-import { CodedError } from '#base/errors.ts';
+
+import { hasCode } from '#base/errors.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { HistoryPage } from '#contract/history/history.ts';
 import { historyMessage } from '#messages/history.ts';
@@ -23,14 +24,10 @@ export async function readHistory(
     upTo <= listedAt && !replays
       ? await list(listedAt)
       : await readPage(source, input, signal, policy).catch(async (error: unknown) => {
-          if (!isExpensive(error) || !(await mayList())) throw error;
+          if (!hasCode(error, 'Expensive') || !(await mayList())) throw error;
           return { ...(await list()), refusal: toContractError(error) };
         });
   if (page.newest >= newest) return page;
   const message = historyMessage('wentBack', { from: newest, to: page.newest });
   throw failure('FailedPrecondition', message, historyMessage('wentBackHint'));
-}
-
-export function isExpensive(error: unknown): boolean {
-  return error instanceof CodedError && error.code === 'Expensive';
 }

@@ -1,6 +1,7 @@
+import { hasCode } from '#base/errors.ts';
 import { summaryOf } from '#common/values/summary.ts';
 import type { KeyChange, ValueSummary } from '#contract/history/history.ts';
-import { isCompacted, readValues } from './entry.ts';
+import { readValues } from './entry.ts';
 import type { HistorySource } from './events.ts';
 
 /** Describes each change from its two values. A change whose previous value was compacted has no summary. */
@@ -13,7 +14,7 @@ export function readSummaries(
     try {
       return await summaryOf(values, change.key, await readValues(etcd, change, signal));
     } catch (error) {
-      if (!isCompacted(error)) throw error;
+      if (!hasCode(error, 'Compacted')) throw error;
       return null;
     }
   };

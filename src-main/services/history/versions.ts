@@ -1,10 +1,12 @@
 /** Reads the versions of many keys before and after their changes. */
+
+import { hasCode } from '#base/errors.ts';
 import { crosses } from '#base/threshold.ts';
 import type { KeyChange } from '#contract/history/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { KeyLookup } from '../keys/key-lookup.ts';
 import { inParallel } from '../shared/parallel.ts';
-import { isCompacted, previousUnknown, requirePrevious } from './entry.ts';
+import { previousUnknown, requirePrevious } from './entry.ts';
 
 /** Limits the values in memory. */
 export const LOOKUP_KEYS = 128;
@@ -99,6 +101,6 @@ export function readAt(
 ): Promise<(KeyValue | null)[]> {
   const keys = changes.map(({ key }) => key);
   return lookup.find(keys, at, signal ? { signal } : {}).catch((error: unknown) => {
-    throw isCompacted(error) ? previousUnknown(changed) : error;
+    throw hasCode(error, 'Compacted') ? previousUnknown(changed) : error;
   });
 }

@@ -1,12 +1,13 @@
 /** Finds the newest entries of one replayed window that pass a filter, with bounded memory, reads and time. */
 import { setImmediate } from 'node:timers/promises';
+import { hasCode } from '#base/errors.ts';
 import type { ChangeFilter, FilteredChange } from '#common/changes/change-filter.ts';
 import { isTooLarge } from '#common/values/summary-sizes.ts';
 import type { HistoryEntry, KeyChange } from '#contract/history/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import { nameOf } from '../keys/key-lookup.ts';
 import { inParallel } from '../shared/parallel.ts';
-import { addChange, emptyEntry, isCompacted, markMatch } from './entry.ts';
+import { addChange, emptyEntry, markMatch } from './entry.ts';
 import type { HistorySource } from './events.ts';
 
 /** The memory for the changes whose values are searched. Beyond it, the oldest revisions are left for the next page. */
@@ -192,7 +193,7 @@ async function readPrevious(
       change.before = (await etcd.range(request, { signal })).kvs[0]?.value ?? null;
       bytes += change.before?.length ?? 0;
     } catch (error) {
-      if (!isCompacted(error)) throw error;
+      if (!hasCode(error, 'Compacted')) throw error;
     }
   });
 }

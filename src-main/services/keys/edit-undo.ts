@@ -1,6 +1,6 @@
 /** Decides whether an edit can be undone. */
 
-import { CodedError } from '#base/errors.ts';
+import { type CodedError, hasCode } from '#base/errors.ts';
 import { writtenLease } from '#common/leases/written-lease.ts';
 import { editsMessage } from '#messages/edits.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -67,7 +67,7 @@ export async function requireAllUndoable(
     try {
       await requireUndoable(etcd, edit);
     } catch (error) {
-      if (!(error instanceof CodedError) || error.code !== 'Conflict') throw error;
+      if (!hasCode(error, 'Conflict')) throw error;
       throw blockedBy(edit.key, error.text, error.hintText);
     }
   }

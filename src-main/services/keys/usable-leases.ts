@@ -1,4 +1,4 @@
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { leaseTimeOf } from '../shared/lease-time.ts';
@@ -40,7 +40,7 @@ export class UsableLeases {
         leaseTimeOf(response) !== null && response.keys.every((key) => this.#access.canWrite(key))
       );
     } catch (error) {
-      if (error instanceof CodedError && error.code === 'PermissionDenied') return false;
+      if (hasCode(error, 'PermissionDenied')) return false;
       throw error;
     }
   }

@@ -1,7 +1,8 @@
 /** Finds the deletion of a container: a namespace or a custom resource definition, which takes its objects with it. */
 import type { KeyRange } from '#base/bytes.ts';
+import { fallbackOn } from '#base/errors.ts';
 import { objectAt } from './clean-object.ts';
-import { type Deletions, nullIfCompacted, type StoreReader } from './store-reader.ts';
+import type { Deletions, StoreReader } from './store-reader.ts';
 
 export interface ContainerDeletion {
   key: Buffer;
@@ -21,12 +22,12 @@ export async function containerDeletion(
   deletions: Deletions,
   now: number,
 ): Promise<ContainerDeletion | null> {
-  const unmarked = await beforeMark(reader, key, now).catch(nullIfCompacted);
+  const unmarked = await beforeMark(reader, key, now).catch(fallbackOn('Compacted', null));
   if (unmarked !== now)
     return { key, before: unmarked, end: now, isRecreated: false, isLast: true };
   const { revision: end, isExact: isLast } = await reader.findLastDeletion(key, deletions, now);
   if (end === null) return null;
-  const before = await beforeMark(reader, key, end - 1).catch(nullIfCompacted);
+  const before = await beforeMark(reader, key, end - 1).catch(fallbackOn('Compacted', null));
   return { key, before, end, isLast, isRecreated: (await reader.get(key, now)) !== null };
 }
 

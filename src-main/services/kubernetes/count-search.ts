@@ -2,7 +2,8 @@
  * Finds the deletions of namespaces and definitions without a replay, by counting their keys at past revisions, which
  * reads only etcd's index. Each count is a request, because a read-only transaction can crash some etcd versions.
  */
-import { hasCode } from './readable-ranges.ts';
+
+import { fallbackOn } from '#base/errors.ts';
 
 const CONCURRENT_COUNTS = 64;
 /** Each of this many newest revisions is counted. */
@@ -53,12 +54,8 @@ export class CountSearch {
   }
 
   async #count(revision: number): Promise<{ revision: number; count: number } | null> {
-    try {
-      return { revision, count: await this.#countAt(revision) };
-    } catch (error) {
-      if (hasCode(error, 'Compacted')) return null;
-      throw error;
-    }
+    const count = await this.#countAt(revision).catch(fallbackOn('Compacted', null));
+    return count === null ? null : { revision, count };
   }
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { compareBytes, type KeyRange, prefixEnd, successor } from '#base/bytes.ts';
+import { hasCode } from '#base/errors.ts';
 import { MANY_KEYS } from '#common/overview/few-keys.ts';
 import type { RangeRequest, RangeResponse } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
@@ -11,7 +12,7 @@ import { recognize, summarize } from '../kubernetes-codec/recognize.ts';
 import { knownOrThrow } from '../users/access.ts';
 import { within } from '../users/permitted-ranges.ts';
 import { BUILT_IN_KINDS, type ObjectPath, possiblePrefixes } from './object-keys.ts';
-import { below, hasCode, intersect, type UserAccess } from './readable-ranges.ts';
+import { below, intersect, type UserAccess } from './readable-ranges.ts';
 
 const DEFAULT_STORE = below('/registry/');
 /** Every store has this small folder, so it identifies a large default store without a count of all its keys. */

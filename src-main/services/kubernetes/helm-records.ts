@@ -2,13 +2,15 @@
  * Finds the version of a Helm release's record from before an uninstall. Helm marks the record before it deletes the
  * release's objects, and refuses to upgrade a release with a marked record.
  */
+
+import { fallbackOn } from '#base/errors.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { labelsOf, objectAt } from './clean-object.ts';
 import { keyOf, pathIn } from './object-keys.ts';
 import { below } from './readable-ranges.ts';
 import type { Folder, Selection } from './selection.ts';
-import { nullIfCompacted, type StoreReader } from './store-reader.ts';
+import type { StoreReader } from './store-reader.ts';
 
 /** Helm's storage drivers keep records in these resources. */
 const RESOURCES = ['secrets', 'configmaps'];
@@ -67,7 +69,7 @@ export async function findUnmarked(
 ): Promise<{ row: KeyValue; revision: number } | null> {
   for (let { row } = marked; ;) {
     const revision = row.modRevision - 1;
-    const earlier = await reader.get(row.key, revision).catch(nullIfCompacted);
+    const earlier = await reader.get(row.key, revision).catch(fallbackOn('Compacted', null));
     if (!earlier?.object) return null;
     row = earlier.row;
     if (isMarkedRecord(earlier.object)) continue;

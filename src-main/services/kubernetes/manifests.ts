@@ -1,4 +1,6 @@
 /** Exports stored objects as YAML that kubectl accepts. It holds one page of objects in memory at a time. */
+
+import { hasCode } from '#base/errors.ts';
 import {
   type ChangeNote,
   LOSSES,
@@ -35,7 +37,7 @@ import {
 } from './object-keys.ts';
 import { Owners } from './owners.ts';
 import { compareWithPresent, type Versions } from './present-object.ts';
-import { hasCode, only } from './readable-ranges.ts';
+import { only } from './readable-ranges.ts';
 import { RecoverySteps } from './recovery-steps.ts';
 import type { Part, Selection } from './selection.ts';
 import type { StoreReader } from './store-reader.ts';

@@ -1,7 +1,7 @@
 /** Applies the permission rules of common/users/spans.ts to ranges in the form of etcd's requests. */
 
 import { type KeyRange, prefixEnd, successor } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { toSpan } from '#common/users/spans.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type ClusterAccess, knownOrThrow } from '../users/access.ts';
@@ -21,13 +21,6 @@ export function intersect(a: KeyRange, b: KeyRange): KeyRange[] {
 
 export function only(key: Buffer): KeyRange {
   return { key, end: successor(key) };
-}
-
-export function hasCode(
-  error: unknown,
-  code: 'PermissionDenied' | 'Compacted' | 'Expensive',
-): boolean {
-  return error instanceof CodedError && error.code === code;
 }
 
 /**

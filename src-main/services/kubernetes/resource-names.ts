@@ -1,8 +1,10 @@
 /** Resolves the names that kubectl accepts for a resource: NAME[.VERSION][.GROUP]. */
+
+import { fallbackOn } from '#base/errors.ts';
 import { groupOf, objectAt } from './clean-object.ts';
 import { BUILT_IN_KINDS, definitionKey, isCustom, pluralOf } from './object-keys.ts';
 import type { Folder } from './selection.ts';
-import { nullIfCompacted, type StoreReader } from './store-reader.ts';
+import type { StoreReader } from './store-reader.ts';
 
 /** A resource with one of its keys, which exists at that revision, or with only its folder as the key. */
 export type Sample = Folder & { key: Buffer };
@@ -52,7 +54,7 @@ async function isNamed(
   name: string,
   group: string,
 ): Promise<boolean> {
-  const object = (await reader.get(key, revision).catch(nullIfCompacted))?.object;
+  const object = (await reader.get(key, revision).catch(fallbackOn('Compacted', null)))?.object;
   // The group of an encrypted built-in object is unknown. kubectl also accepts the start of a group.
   const own = isCustom(resource) ? resource.split('/')[0] : object && groupOf(object);
   if (own?.startsWith(group) === false) return false;

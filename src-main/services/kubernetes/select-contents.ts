@@ -1,4 +1,6 @@
 /** Widens a selection of keys to the deleted namespaces and definitions that they are, or disappeared with. */
+
+import { fallbackOn } from '#base/errors.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 import { failure } from '../shared/errors.ts';
 import { beforeMark } from './container-deletion.ts';
@@ -14,7 +16,7 @@ import {
 import { below } from './readable-ranges.ts';
 import { select } from './select-scope.ts';
 import { type Folder, Selection } from './selection.ts';
-import { nullIfCompacted, type StoreReader } from './store-reader.ts';
+import type { StoreReader } from './store-reader.ts';
 
 interface Selected extends Folder {
   key: Buffer;
@@ -81,7 +83,7 @@ async function findBeforeMark(
   reader: StoreReader,
   { key, revision }: Selected,
 ): Promise<number | null> {
-  const before = await beforeMark(reader, key, revision).catch(nullIfCompacted);
+  const before = await beforeMark(reader, key, revision).catch(fallbackOn('Compacted', null));
   return before === revision ? null : before;
 }
 
@@ -94,7 +96,7 @@ async function findLastIntact(
   const now = await reader.currentRevision(key);
   const deletedAt = await reader.findDeletionAfter(key, revision, now);
   const before = await beforeMark(reader, key, deletedAt === null ? now : deletedAt - 1).catch(
-    nullIfCompacted,
+    fallbackOn('Compacted', null),
   );
   if (before !== null) return before === now && isLive ? null : before;
   const message = kubernetesMessage('contentsCompacted', { name: nameIn(key) });

@@ -1,5 +1,6 @@
 /** Resolves the scope of an export to keys and revisions, and accounts for the deleted objects in it. */
 import type { KeyRange } from '#base/bytes.ts';
+import { hasCode } from '#base/errors.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 import { failure } from '../shared/errors.ts';
@@ -19,7 +20,7 @@ import {
   pathIn,
   withCompanion,
 } from './object-keys.ts';
-import { below, hasCode, intersect, only } from './readable-ranges.ts';
+import { below, intersect, only } from './readable-ranges.ts';
 import { resolveResource, type Sample } from './resource-names.ts';
 import { selectKeys } from './select-keys.ts';
 import { type Folder, Selection } from './selection.ts';

@@ -1,6 +1,6 @@
 import { compareBytes, type KeyRange, prefixEnd, successor } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
-import { CodedError } from '#base/errors.ts';
+import { CodedError, fallbackOn, hasCode } from '#base/errors.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
@@ -15,7 +15,7 @@ import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { CountSearch } from './count-search.ts';
 import { pathIn } from './object-keys.ts';
 import type { ReadObject } from './read-object.ts';
-import { hasCode, only, readableRanges, type UserAccess } from './readable-ranges.ts';
+import { only, readableRanges, type UserAccess } from './readable-ranges.ts';
 
 /** etcd counts the rest of the store for every request, so small resources share a request. */
 const RESOURCE_ROWS = 2_000;
@@ -112,7 +112,7 @@ export class StoreReader {
 
   /** Returns null unless the version is retained, permitted and decoded completely. */
   async intact(key: Buffer, revision: number): Promise<JsonObject | null> {
-    const version = await this.get(key, revision).catch(nullIfCompacted);
+    const version = await this.get(key, revision).catch(fallbackOn('Compacted', null));
     return version?.isComplete ? version.object : null;
   }
 
@@ -253,9 +253,4 @@ export class StoreReader {
     }
     return found;
   }
-}
-
-export function nullIfCompacted(error: unknown): null {
-  if (hasCode(error, 'Compacted')) return null;
-  throw error;
 }

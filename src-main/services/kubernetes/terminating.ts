@@ -1,5 +1,6 @@
 /** Marks an export as incomplete if it is read amid the deletion of a namespace or a definition. */
 import type { KeyRange } from '#base/bytes.ts';
+import { fallbackOn } from '#base/errors.ts';
 import { beforeMark, findMarked } from './container-deletion.ts';
 import {
   DEFINITIONS,
@@ -13,7 +14,7 @@ import {
 } from './object-keys.ts';
 import { below, intersect, only } from './readable-ranges.ts';
 import type { Folder, Selection } from './selection.ts';
-import { nullIfCompacted, type StoreReader } from './store-reader.ts';
+import type { StoreReader } from './store-reader.ts';
 
 interface Scope {
   store: string;
@@ -46,7 +47,7 @@ export async function noteTerminating(
   ];
   for (const key of named) {
     if ((await readable(only(key))).length === 0) continue;
-    const before = await beforeMark(reader, key, revision).catch(nullIfCompacted);
+    const before = await beforeMark(reader, key, revision).catch(fallbackOn('Compacted', null));
     if (before === null || (await hasLost(key, before))) selection.noteTerminating(key, before);
   }
   if (!checksAll) return;
@@ -56,7 +57,7 @@ export async function noteTerminating(
   ];
   for (const range of unnamed) {
     for (const key of await findMarked(reader, range, revision)) {
-      const before = await beforeMark(reader, key, revision).catch(nullIfCompacted);
+      const before = await beforeMark(reader, key, revision).catch(fallbackOn('Compacted', null));
       if (await hasLost(key, before ?? (await reader.oldestRevision(key))))
         selection.noteTerminating(key, before);
     }

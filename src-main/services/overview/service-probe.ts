@@ -2,7 +2,7 @@
  * Checks whether a cluster serves clients, regardless of which members the app can reach: a linearizable read succeeds
  * only if a quorum follows a leader.
  */
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';
 import type { RoundTrip } from '#remote/round-trip.ts';
@@ -85,7 +85,7 @@ export class ServiceProbe {
       this.#isServed = true;
       this.isUnauthenticated = false;
     } catch (error) {
-      this.isUnauthenticated = error instanceof CodedError && error.code === 'Unauthenticated';
+      this.isUnauthenticated = hasCode(error, 'Unauthenticated');
       this.#isServed = provesQuorum(error);
     } finally {
       if (this.#isServed) {

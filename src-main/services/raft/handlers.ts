@@ -1,5 +1,5 @@
 import type { Clock } from '#base/clock.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import { FAULT_CALLS } from '#contract/raft/faults.ts';
 import { RAFT_STREAMS } from '#contract/raft/raft.ts';
@@ -58,7 +58,7 @@ export function raftHandlers(
 /** An etcd binary rejects the call of our nodes as unknown, and that error would blame its version. */
 function explained(error: unknown, { monitor }: RaftCluster): unknown {
   const summary = monitor.summary();
-  const isUnsupported = error instanceof CodedError && error.code === 'Unsupported';
+  const isUnsupported = hasCode(error, 'Unsupported');
   const hasOtherNodes = can(summary, 'processes') && !can(summary, 'faults');
   return isUnsupported && hasOtherNodes ? unsupported(summary.name, 'faults') : error;
 }

@@ -1,7 +1,7 @@
 // Verifies and compares snapshot files in a child process, without opening them in the app.
 import type { ChildProcess } from 'node:child_process';
 import type { FileHandle } from 'node:fs/promises';
-import { CodedError } from '#base/errors.ts';
+import { fallbackOn } from '#base/errors.ts';
 import {
   CHECK_FLAG,
   type CheckedDatabase,
@@ -56,10 +56,7 @@ export async function checkDatabaseFile(
 }
 
 /** Turns a check's finding of damage into null, and rethrows any error that leaves the result unknown. */
-export function nullIfDamaged(error: unknown): null {
-  if (error instanceof CodedError && error.code === 'InvalidArgument') return null;
-  throw error;
-}
+export const nullIfDamaged = fallbackOn('InvalidArgument', null);
 
 /** Throws if either file is unreadable or damaged. */
 export function compareSnapshots(

@@ -1,6 +1,6 @@
 /** Compacts the history, defragments each member and disarms the NOSPACE alarm, for the UI and the command line. */
 
-import { CodedError } from '#base/errors.ts';
+import { fallbackOn, hasCode } from '#base/errors.ts';
 import { defragOrder } from '#common/storage/defrag-order.ts';
 import { needsConsent } from '#common/storage/reclaim.ts';
 import type { ReclaimEvent, ReclaimPlan } from '#contract/storage/reclaim.ts';
@@ -11,7 +11,6 @@ import { usersMessage } from '#messages/users.ts';
 import { maintenanceEffect } from '../members/quorum-guard.ts';
 import { failure, toContractError } from '../shared/errors.ts';
 import type { ClusterAccess } from '../users/access.ts';
-import { isCode } from '../users/users.ts';
 import { checkEqualData } from './equal-data.ts';
 import { disarmRefusal, fullMember } from './free-space.ts';
 import type { Examined, StorageInspector } from './storage.ts';
@@ -85,11 +84,8 @@ export async function* reclaim(storage: ReclaimedStorage, request: Request): Eve
  */
 async function confirmRoot(storage: ReclaimedStorage, { view }: Examined): Promise<void> {
   if (view.store === 'database') return;
-  const isRoot = await storage.isRoot().catch((error: unknown) => {
-    // A server without the Auth service has no users.
-    if (isCode(error, 'Unsupported')) return true;
-    throw error;
-  });
+  // A server without the Auth service has no users.
+  const isRoot = await storage.isRoot().catch(fallbackOn('Unsupported', true));
   if (!isRoot) throw needsRoot();
 }
 
@@ -153,7 +149,7 @@ async function* compact(storage: ReclaimedStorage, { clusterId }: Request, wante
   try {
     ({ revision } = await storage.compact({ clusterId, revision, physical: true }));
   } catch (error) {
-    if (!(error instanceof CodedError) || error.code !== 'Compacted') throw error;
+    if (!hasCode(error, 'Compacted')) throw error;
     isRepeated = true;
   }
   yield { kind: 'compacted', revision, isRepeated };

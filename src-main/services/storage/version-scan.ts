@@ -4,7 +4,7 @@
  * A snapshot server does have such a call, which snapshot-scan.ts uses.
  */
 import { type Clock, sleep } from '#base/clock.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { SNAPSHOT_ENDPOINT } from '#base/snapshot-reports.ts';
 import type { ScanProgress } from '#contract/storage/usage.ts';
 import { storageMessage } from '#messages/storage.ts';
@@ -80,7 +80,7 @@ export async function scanVersions<Collector extends VersionCollector>(
         return { ...bounds, collector };
       });
     } catch (error) {
-      if (!(error instanceof CodedError) || error.code !== 'Compacted') throw explained(error);
+      if (!hasCode(error, 'Compacted')) throw explained(error);
     }
   }
   const text = storageMessage('scanCompacted', { n: MAX_ATTEMPTS });
@@ -95,7 +95,7 @@ export function replayedSpan(prefix: Uint8Array, bounds: ScanBounds): Required<R
 
 /** Adds the next step to a permission error. */
 export function explained(error: unknown): unknown {
-  if (!(error instanceof CodedError) || error.code !== 'PermissionDenied') return error;
+  if (!hasCode(error, 'PermissionDenied')) return error;
   return failure('PermissionDenied', storageMessage('scanDenied'), storageMessage('scanPrefix'));
 }
 

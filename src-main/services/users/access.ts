@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
+import { hasCode } from '#base/errors.ts';
 import { orElse } from '#base/or-else.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
 import type { CurrentUser } from '#contract/users/users.ts';
@@ -12,7 +13,7 @@ import {
   type Denial,
   type ProbePermissions,
 } from '#remote/probe-permissions.ts';
-import { isCode, isEnabled, isRoot, readPermissions } from './users.ts';
+import { isEnabled, isRoot, readPermissions } from './users.ts';
 
 /**
  * etcd cannot watch a role, and commits a Raft entry for every read of one. A role is therefore read again when the
@@ -141,7 +142,7 @@ export class ClusterAccess implements ProbePermissions {
     this.#pending = pending;
     const found = await pending;
     // A server without the Auth service would reject every poll, so that result stays.
-    const isFinal = found.kind === 'unknown' && isCode(found.error, 'Unsupported');
+    const isFinal = found.kind === 'unknown' && hasCode(found.error, 'Unsupported');
     if (this.#pending === pending && !isFinal) this.#pending = null;
     return found;
   }

@@ -1,4 +1,6 @@
 /** Creates, changes and deletes users. */
+
+import { hasCode } from '#base/errors.ts';
 import { ROOT } from '#contract/users/rights.ts';
 import { featuresMessage } from '#messages/features.ts';
 import {
@@ -10,7 +12,6 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import { failure } from '../shared/errors.ts';
 import {
   findUser,
-  isCode,
   isEnabled,
   type Login,
   type LoginResult,
@@ -76,7 +77,7 @@ export function removeUser(etcd: EtcdConnection, name: string, me: string | null
     ...userChange(etcd, name, [step]),
     read: () =>
       findUser(etcd, name).catch((error: unknown) => {
-        if (name === me && isCode(error, 'Unauthenticated')) return null;
+        if (name === me && hasCode(error, 'Unauthenticated')) return null;
         throw error;
       }),
     isComplete: step.isApplied,

@@ -1,5 +1,5 @@
 /** Reads users, roles and whether authentication is enabled. */
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { errorMessage, hasCode } from '#base/errors.ts';
 import { displayText } from '#common/escapes.ts';
 import { type Right, ROOT } from '#contract/users/rights.ts';
 import type { CurrentUser, Permission, UserTable } from '#contract/users/users.ts';
@@ -60,7 +60,7 @@ async function visibleEntries(
     ]);
     return { isPartial: false, users: found[0], roles: found[1] };
   } catch (error) {
-    if (!isCode(error, 'PermissionDenied') || me === null) throw error;
+    if (!hasCode(error, 'PermissionDenied') || me === null) throw error;
     const own = await findUser(etcd, me);
     if (own === null) throw error;
     const roles = await findAll(etcd, own.roles, findRole);
@@ -87,7 +87,7 @@ export async function isEnabled(etcd: EtcdConnection): Promise<boolean> {
   } catch (error) {
     // Before 3.7 only root may call AuthStatus, and a rejection implies that authentication is enabled.
     if (isRefusal(error)) return true;
-    if (!isCode(error, 'Unsupported')) throw error;
+    if (!hasCode(error, 'Unsupported')) throw error;
   }
   // etcd 3.4 has no AuthStatus. A failed login reveals the state, but comes last because etcd's alert rules count it.
   const names = await userNames(etcd);
@@ -190,21 +190,16 @@ export async function tryLogin(etcd: EtcdConnection, login: Login): Promise<Logi
   try {
     return (await checkLogin(etcd, login)) ? 'accepted' : 'off';
   } catch (error) {
-    if (isCode(error, 'Unauthenticated')) return 'refused';
+    if (hasCode(error, 'Unauthenticated')) return 'refused';
     throw error;
   }
 }
 
 function isRefusal(error: unknown): boolean {
-  const isDenied = isCode(error, 'PermissionDenied') || isCode(error, 'Unauthenticated');
-  return isDenied || isUnknownName(error);
+  return hasCode(error, 'PermissionDenied', 'Unauthenticated') || isUnknownName(error);
 }
 
 /** A request that needs the root role fails like this if the caller's certificate names no user. */
 function isUnknownName(error: unknown): boolean {
   return /user name not found/.test(errorMessage(error));
-}
-
-export function isCode(error: unknown, code: string): boolean {
-  return error instanceof CodedError && error.code === code;
 }

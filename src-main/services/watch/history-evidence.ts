@@ -1,12 +1,12 @@
 /** Reads what identifies the history of a key range, so that a resumed watch can detect a wipe or a restore. */
 
 import { scoped } from '#base/disposable.ts';
+import { fallbackOn } from '#base/errors.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { SnapshotOrigin } from '#contract/storage/storage.ts';
 import type { HistoryEvidence } from '#contract/watch/watch.ts';
 import { KVService, RangeRequest } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { RemoteError } from '#remote/errors.ts';
 import { isCompactedAt, readState } from '#remote/watch/watch-evidence.ts';
 import { toRange } from '../keys/keys.ts';
 import { MemberClient } from '../members/member-client.ts';
@@ -22,7 +22,10 @@ export async function readEvidence(
   const { revision, witness, deletedAt } = input;
   const query = { revision, witness, deletedAt };
   const [state, origin] = await Promise.all([
-    readState(etcd, toRange(input), query).then((found) => found.state, nullIfCompacted),
+    readState(etcd, toRange(input), query).then(
+      (found) => found.state,
+      fallbackOn('Compacted', null),
+    ),
     // Some users and proxies cannot read a member's status. The keys are evidence without it.
     leaderOrigin(etcd, monitor, toRange(input).key).catch(() => undefined),
   ]);
@@ -31,11 +34,6 @@ export async function readEvidence(
     (await isCompactedAt(etcd, toRange(input).key, revision + 1)) &&
     (await etcd.mayBe('compactionDropsDeletions'));
   return { state, origin, ...(mayLackDeletions && { mayLackDeletions }) };
-}
-
-function nullIfCompacted(error: unknown): null {
-  if (error instanceof RemoteError && error.code === 'Compacted') return null;
-  throw error;
 }
 
 async function leaderOrigin(

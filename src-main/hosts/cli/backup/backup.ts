@@ -1,4 +1,4 @@
-import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import { CodedError, errorMessage, hasCode, systemErrorCode } from '#base/errors.ts';
 import type { BackupRecord } from '#contract/backups/backups.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
 import { parseEndpoint } from '#remote/endpoint.ts';
@@ -243,7 +243,7 @@ export function failureLine(error: unknown, more: { node?: string } = {}): strin
 }
 
 export function asFolderError(error: unknown, dir: string): unknown {
-  const isUnwritable = error instanceof CodedError && error.code === 'AlreadyExists';
+  const isUnwritable = hasCode(error, 'AlreadyExists');
   if (!isUnwritable && (error instanceof CodedError || !systemErrorCode(error))) return error;
   const message = `cannot write to ${dir}: ${errorMessage(error)}`;
   const hint = 'check that --to names a writable folder with enough free space';

@@ -1,7 +1,7 @@
 /** Implements `raftdeck clusters` and `raftdeck nodes`, which manage local clusters. */
 
 import { resolve } from 'node:path';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
 import { selectedBy } from '#common/clusters/names.ts';
 import type { CallInput } from '#contract/calls.ts';
@@ -148,14 +148,10 @@ export async function createCluster(
         restoreFrom === undefined ? input : { ...input, checkedOnly: true },
       )
       .catch((error: unknown) => {
-        if (
-          error instanceof CodedError &&
-          error.code === 'PortInUse' &&
-          existing?.kind === 'local'
-        ) {
+        if (hasCode(error, 'PortInUse') && existing?.kind === 'local') {
           output.err(earlierClusterNote(`there is already a cluster ${name}`, name, options));
         }
-        const hasNoChecksum = error instanceof CodedError && error.code === 'Conflict';
+        const hasNoChecksum = hasCode(error, 'Conflict');
         if (restoreFrom === undefined || !hasNoChecksum) throw error;
         output.err(`Warning: ${error.message}.\n`);
         return client.call('clusters.createLocal', input);
@@ -228,7 +224,7 @@ export async function warnAboutLogin(
     await client.call('users.table', { clusterId: id });
   } catch (error) {
     // Other errors are reported by the commands that they affect.
-    if (!(error instanceof CodedError) || error.code !== 'Unauthenticated') return;
+    if (!hasCode(error, 'Unauthenticated')) return;
     output.err(`${id} has the users of the snapshot and requires a login.\n`);
     const command = suggest(['clusters', 'secure', id, '--yes'], dataDirFlag(client));
     output.err(`hint: if you do not have a password, "${command}" gives you access as root\n`);

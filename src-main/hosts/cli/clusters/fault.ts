@@ -1,6 +1,6 @@
 /** Implements `raftdeck fault`, for a saved local cluster, that of `raftdeck up`, or that of the enclosing `raftdeck run`. */
 
-import { CodedError } from '#base/errors.ts';
+import { CodedError, hasCode } from '#base/errors.ts';
 import {
   DEFAULT_SLOW_MS,
   type Failure,
@@ -97,8 +97,7 @@ async function withLogin(
     );
   if (options.user !== undefined) return asUser();
   return work(async () => undefined).catch((error: unknown) => {
-    const isDenied =
-      error instanceof CodedError && ['Unauthenticated', 'PermissionDenied'].includes(error.code);
+    const isDenied = hasCode(error, 'Unauthenticated', 'PermissionDenied');
     if (isDenied && process.env.ETCDCTL_USER) return asUser();
     throw error;
   });

@@ -1,6 +1,6 @@
 /** Explains a denied command with what the user's role allows, in place of the hint for the window. */
 import { equalBytes, prefixEnd, successor } from '#base/bytes.ts';
-import { CodedError } from '#base/errors.ts';
+import { CodedError, hasCode } from '#base/errors.ts';
 import { Message } from '#base/message.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
 import { contains, type Span, spansWith } from '#common/users/spans.ts';
@@ -24,7 +24,7 @@ export async function explainDenial(
   { client, clusterId }: { client: ContractClient; clusterId: string },
   isScan: boolean,
 ): Promise<unknown> {
-  if (!(error instanceof CodedError) || error.code !== 'PermissionDenied') return error;
+  if (!hasCode(error, 'PermissionDenied')) return error;
   const call = error instanceof CallError ? error : undefined;
   // A command may use two clusters, and the app's own refusals have their own hints.
   const isFromEtcd = call

@@ -1,5 +1,6 @@
 /** Warns on stderr before a command makes etcd replay a history that could exhaust its memory. */
-import { CodedError } from '#base/errors.ts';
+
+import { hasCode } from '#base/errors.ts';
 import type { IfExpensive } from '#contract/history/replay.ts';
 import type { Output } from '../output/output.ts';
 
@@ -15,7 +16,7 @@ export const READS_SNAPSHOT =
  */
 export function warnIfExpensive<T>(output: Output, replay: Replay<T>): Promise<T> {
   return replay('copy').catch((error: unknown) => {
-    if (!isExpensive(error)) throw error;
+    if (!hasCode(error, 'Expensive')) throw error;
     output.err(`Warning: ${error.message}.\n`);
     return replay('once');
   });
@@ -24,12 +25,8 @@ export function warnIfExpensive<T>(output: Output, replay: Replay<T>): Promise<T
 /** Like `warnIfExpensive`, but also announces the download of a snapshot, which can take a while. */
 export function announceCopy<T>(output: Output, replay: Replay<T>): Promise<T> {
   return replay('refuse').catch((error: unknown) => {
-    if (!isExpensive(error)) throw error;
+    if (!hasCode(error, 'Expensive')) throw error;
     output.err(READS_SNAPSHOT);
     return warnIfExpensive(output, replay);
   });
-}
-
-export function isExpensive(error: unknown): error is Error {
-  return error instanceof CodedError && error.code === 'Expensive';
 }

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { CodedError, errorMessage, hasCode } from '#base/errors.ts';
 import { NODE_ACTIONS } from '#contract/raft/failures.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import type { Cluster, ClusterNode, Failure, FailureResult } from '../../testing/api.d.ts';
@@ -59,8 +59,7 @@ export async function serveCommands(
       send(200, await handle(name, Object.fromEntries(searchParams)));
     } catch (error) {
       const hint = error instanceof CodedError ? error.hint : undefined;
-      const needsLogin =
-        (error instanceof CodedError && error.code === 'Unauthenticated') || undefined;
+      const needsLogin = hasCode(error, 'Unauthenticated') || undefined;
       send(400, { error: errorMessage(error), hint, needsLogin });
     }
   });

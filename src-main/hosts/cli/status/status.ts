@@ -1,5 +1,5 @@
 /** Implements `raftdeck status` and `raftdeck members list`. */
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import type { ContractClient } from '#hosts/control/client.ts';
@@ -164,7 +164,7 @@ async function examine(flags: StatusFlags, output: Output): Promise<Examined> {
   } catch (error) {
     // A stopped cluster has a status too.
     const cluster = savedId;
-    const isDown = error instanceof CodedError && error.code === 'Unavailable';
+    const isDown = hasCode(error, 'Unavailable');
     if (cluster === undefined || !isDown) throw error;
     const explained = await withSharedFolder(flags, (client) => examineIn(client, cluster));
     return { ...explained, route: { cluster, dataDir: flags.dataDir, credentials: [] } };

@@ -1,6 +1,6 @@
 /** Implements `raftdeck storage reclaim`. The steps are in services/storage/reclaim.ts. */
 
-import { CodedError } from '#base/errors.ts';
+import { CodedError, hasCode } from '#base/errors.ts';
 import { formatSize } from '#common/sizes.ts';
 import { WARN_SHARE } from '#common/storage/quota-warning.ts';
 import { needsConsent, needsOnlyDefragmentation, reclaimTarget } from '#common/storage/reclaim.ts';
@@ -182,7 +182,7 @@ function warnOfSizes(members: readonly ResizedMember[], output: Output): void {
 
 /** Adds the command that finds out why the database is still full. */
 function withCommandHint(error: unknown, last: ReclaimEvent | undefined, again: string): unknown {
-  if (!(error instanceof CodedError) || error.code !== 'NoSpace') return error;
+  if (!hasCode(error, 'NoSpace')) return error;
   const withHint = (hint: string) => new CodedError(error.code, error.message, { hint });
   if (last?.kind === 'checking') {
     return withHint(`${error.hint}; to find large keys: ${suggest(['keys', 'usage'], again)}`);

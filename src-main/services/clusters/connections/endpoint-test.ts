@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from '#base/clock.ts';
 import { scoped } from '#base/disposable.ts';
-import { CodedError, errorMessage, errorText } from '#base/errors.ts';
+import { CodedError, errorMessage, errorText, hasCode } from '#base/errors.ts';
 import type { EndpointTest, ProfileInput } from '#contract/clusters/profiles.ts';
 import { productOf } from '#contract/clusters/store-address.ts';
 import { clustersMessage } from '#messages/clusters.ts';
@@ -149,7 +149,7 @@ async function readVersion(etcd: EtcdConnection, url: string): Promise<string | 
     }
     return version;
   } catch (error) {
-    if (error instanceof CodedError && error.code === 'PermissionDenied') return null;
+    if (hasCode(error, 'PermissionDenied')) return null;
     throw error;
   }
 }
@@ -167,7 +167,7 @@ async function isPartialApi(etcd: EtcdConnection, error: unknown): Promise<boole
 async function checkKineLists(etcd: EtcdConnection): Promise<void> {
   const request = { key: Buffer.from([1]), rangeEnd: Buffer.from([2]), countOnly: true };
   await etcd.range(request, { timeoutMs: TIMEOUT_MS }).catch((error: unknown) => {
-    if (!(error instanceof CodedError) || error.code !== 'Unsupported') throw error;
+    if (!hasCode(error, 'Unsupported')) throw error;
     throw new EndpointFailure('partialApi', error.message, error.hint);
   });
 }
@@ -180,7 +180,7 @@ async function checkUser(etcd: EtcdConnection, url: string): Promise<boolean> {
     return true;
   } catch (error) {
     // PermissionDenied means that the login succeeded.
-    if (!(error instanceof CodedError) || error.code !== 'PermissionDenied') throw error;
+    if (!hasCode(error, 'PermissionDenied')) throw error;
     return false;
   }
 }

@@ -1,7 +1,7 @@
 /** Reads the seed of a cluster with the app's importer, or recognises it as a snapshot. */
 import { type FileHandle, open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import { writtenLease } from '#common/leases/written-lease.ts';
 import { formatOf, HEAD_BYTES } from '#common/snapshots/formats.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
@@ -121,8 +121,7 @@ async function snapshotIn(
   } catch (error) {
     // An archive without a snapshot may be a compressed file of keys.
     const isEmpty = (await target.stat()).size === 0;
-    if (isEmpty && error instanceof CodedError && error.code === 'InvalidArgument')
-      return undefined;
+    if (isEmpty && hasCode(error, 'InvalidArgument')) return undefined;
     throw error;
   } finally {
     await target.close();

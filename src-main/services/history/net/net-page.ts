@@ -2,6 +2,8 @@
  * Pages backwards through the net changes of a span: the last write of each key, and the deletions. They come from lists
  * and counts of keys, so their cost grows with the number of keys, and not with the number or the size of the writes.
  */
+
+import { hasCode } from '#base/errors.ts';
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
 import type { HistoryPage, RevisionSpan } from '#contract/history/history.ts';
 import type { HistoryBounds } from '#contract/keys/past.ts';
@@ -16,7 +18,7 @@ import {
 } from '../../keys/revisions/key-listing.ts';
 import { findNetDeletions } from '../../keys/revisions/net-deletions.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
-import { EMPTY_REVISION, isCompacted } from '../entry.ts';
+import { EMPTY_REVISION } from '../entry.ts';
 import type { HistorySource } from '../events.ts';
 import { listedRanges, rangeOfFilter } from '../listed-ranges.ts';
 import type { PageInput } from '../page-windows.ts';
@@ -54,7 +56,7 @@ export async function readNetPage(
     try {
       return await readPage(source, listing, input, bounds, signal);
     } catch (error) {
-      if (!isCompacted(error) || restarts === MAX_RESTARTS) throw error;
+      if (!hasCode(error, 'Compacted') || restarts === MAX_RESTARTS) throw error;
     }
   }
 }

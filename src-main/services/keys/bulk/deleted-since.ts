@@ -1,6 +1,6 @@
 import { compareBytes, successor } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { clusterReplaced, RemoteError } from '#remote/errors.ts';
 import { nameOf } from '../key-lookup.ts';
@@ -62,7 +62,7 @@ export async function deletedSince(
     const search = () => searchAfter(etcd, own, { onEvent, signal, clock, policy });
     isComplete = await withRetries(search, retry);
   } catch (error) {
-    const isChoice = error instanceof CodedError && error.code === 'Expensive' && !policy.skips;
+    const isChoice = hasCode(error, 'Expensive') && !policy.skips;
     if (signal.aborted || isChoice || isReplacement(error)) throw error;
     // This read fails too if the cluster is unreachable, and not only its watches.
     if (isTransient(error)) await revisionNow(etcd, own.first, { signal });
@@ -119,7 +119,7 @@ async function replayDeletions(etcd: EtcdConnection, search: Search): Promise<bo
     if (end.kind === 'compacted') await replayDeletions(etcd, { ...search, from: end.revision });
     return end.kind === 'done';
   } catch (error) {
-    const isUnproven = error instanceof CodedError && error.code === 'Unsupported';
+    const isUnproven = hasCode(error, 'Unsupported');
     if (!isUnproven) throw error;
     return search.last - search.from < MAX_REVISIONS_SEARCHED && readDeletions(etcd, search);
   }

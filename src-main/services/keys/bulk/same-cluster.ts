@@ -3,11 +3,11 @@
 import { keysMessage } from '#messages/keys.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { RemoteError } from '#remote/errors.ts';
 import { failure } from '../../shared/errors.ts';
 import type { PlanEtcd } from './bulk-plan.ts';
 import type { AppliedTxn, OperationFile } from './operation-file.ts';
 import { isTransient } from './retry.ts';
+import { unknownIfUnreadable } from './txn-outcome.ts';
 
 type PinnedEtcd = ReturnType<EtcdConnection['pinnedTo']>;
 
@@ -90,11 +90,5 @@ async function readAt(
   key: Buffer,
   revision: number,
 ): Promise<KeyValue | undefined | 'unknown'> {
-  try {
-    return (await etcd.range({ key, revision }, {})).kvs[0];
-  } catch (error) {
-    const code = error instanceof RemoteError ? error.code : null;
-    if (code === 'Compacted' || code === 'PermissionDenied') return 'unknown';
-    throw error;
-  }
+  return etcd.range({ key, revision }, {}).then(({ kvs }) => kvs[0], unknownIfUnreadable);
 }

@@ -103,7 +103,7 @@ function outcomeAt(revision: number | null): Exclude<TxnOutcome, { kind: 'unknow
   return revision === null ? NOT_APPLIED : { kind: 'applied', revision };
 }
 
-function unknownIfUnreadable(error: unknown): 'unknown' {
+export function unknownIfUnreadable(error: unknown): 'unknown' {
   const code = error instanceof RemoteError ? error.code : null;
   if (code === 'Compacted' || code === 'PermissionDenied') return 'unknown';
   throw error;

@@ -1,6 +1,6 @@
 import { systemClock } from '#base/clock.ts';
+import { fallbackOn } from '#base/errors.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { RemoteError } from '#remote/errors.ts';
 import { FIRST_KEY } from '../keys.ts';
 import { replay } from './replay.ts';
 
@@ -95,15 +95,8 @@ export class CompactionProbe {
   }
 
   async #canRead(revision: number): Promise<boolean> {
-    try {
-      await this.#etcd.range(
-        { key: this.#key, revision, countOnly: true },
-        { timeoutMs: PROBE_TIMEOUT_MS },
-      );
-      return true;
-    } catch (error) {
-      if (error instanceof RemoteError && error.code === 'Compacted') return false;
-      throw error;
-    }
+    const request = { key: this.#key, revision, countOnly: true };
+    const read = this.#etcd.range(request, { timeoutMs: PROBE_TIMEOUT_MS });
+    return read.then(() => true, fallbackOn('Compacted', false));
   }
 }

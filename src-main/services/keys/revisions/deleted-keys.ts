@@ -1,6 +1,6 @@
 import { type KeyRange, prefixEnd } from '#base/bytes.ts';
 import { type Clock, systemClock } from '#base/clock.ts';
-import { CodedError } from '#base/errors.ts';
+import { hasCode } from '#base/errors.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import { type DeletedKey, type DeletedKeys, MAX_DELETED_KEYS } from '#contract/keys/deleted.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
@@ -50,8 +50,7 @@ export async function listDeletedKeys(
     clock,
   ).catch((error: unknown) => {
     // A user who may read only this exact key is denied the prefix, so fall back to the key.
-    const isDenied = error instanceof CodedError && error.code === 'PermissionDenied';
-    if (!isDenied || prefix.length === 0) throw error;
+    if (!hasCode(error, 'PermissionDenied') || prefix.length === 0) throw error;
     const withoutCopy = { ...policy, openCopy: undefined };
     return replayDeletions(etcd, { key }, remember, { ...options, policy: withoutCopy }, clock);
   });

@@ -1,4 +1,5 @@
 import type { Clock } from '#base/clock.ts';
+import { fallbackOn } from '#base/errors.ts';
 import type { CallOutput, CallParsed } from '#contract/calls.ts';
 import type { KeyDetail, KeyHistoryPage, KeyVersion } from '#contract/keys/rows.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
@@ -65,13 +66,8 @@ async function versionAt(
   revision: number,
   options: CallOptions,
 ): Promise<KeyValue | null | 'compacted'> {
-  try {
-    const { kvs } = await etcd.range({ key, revision, ...KEYS_WITH_LEASES }, options);
-    return kvs[0] ?? null;
-  } catch (error) {
-    if (error instanceof RemoteError && error.code === 'Compacted') return 'compacted';
-    throw error;
-  }
+  const read = etcd.range({ key, revision, ...KEYS_WITH_LEASES }, options);
+  return read.then(({ kvs }) => kvs[0] ?? null, fallbackOn('Compacted', 'compacted'));
 }
 
 function toVersion(kv: KeyValue): KeyVersion {

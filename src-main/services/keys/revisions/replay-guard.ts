@@ -1,7 +1,7 @@
 /** Decides whether a replay of the history is safe for the server, and what happens if it is not. */
 import type { KeyRange } from '#base/bytes.ts';
 import { systemClock } from '#base/clock.ts';
-import { CodedError, errorText } from '#base/errors.ts';
+import { errorText, hasCode } from '#base/errors.ts';
 import { groupDigits } from '#base/group-digits.ts';
 import { crosses } from '#base/threshold.ts';
 import { formatSize } from '#common/sizes.ts';
@@ -80,8 +80,7 @@ async function openWithRetries(
       return await openCopy();
     } catch (error) {
       // During an outage the download finds no member, which is not the error of a call.
-      const isUnavailable = error instanceof CodedError && error.code === 'Unavailable';
-      const isTemporary = isUnavailable || classifyError(error) !== 'rejected';
+      const isTemporary = hasCode(error, 'Unavailable') || classifyError(error) !== 'rejected';
       if (!isTemporary || backoff.isExhausted) throw error;
     }
     await pause(backoff.fail(), systemClock, signal);

@@ -1,6 +1,6 @@
 /** Runs a bulk operation: shows its progress, prints its result, and suggests how to resume or undo it. */
 
-import { CodedError } from '#base/errors.ts';
+import { CodedError, hasCode } from '#base/errors.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 import type { StreamInput } from '#contract/streams.ts';
 import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
@@ -52,7 +52,7 @@ export async function runOperation<N extends OperationStream>(
     last.uncertain === 0 &&
     last.tooLarge !== undefined;
   // The undo of a save that is rejected for a conflict leaves no operation to resume.
-  const isRejected = error instanceof CodedError && error.code === 'Conflict' && last.changed === 0;
+  const isRejected = hasCode(error, 'Conflict') && last.changed === 0;
   output.err(
     nextSteps(isAtEnd || isRejected ? { ...outcome, ended: 'done' } : outcome, target.again),
   );

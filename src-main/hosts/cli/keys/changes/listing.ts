@@ -1,4 +1,6 @@
 /** Lists the changes that a query selects. `keys changes` prints them, and `keys revert` reverts them. */
+
+import { hasCode } from '#base/errors.ts';
 import { firstIndex } from '#base/first-index.ts';
 import { KeyAccess } from '#common/users/key-access.ts';
 import type { CallInput } from '#contract/calls.ts';
@@ -15,7 +17,6 @@ import { mapInParallel } from '#services/shared/parallel.ts';
 import type { Output } from '../../output/output.ts';
 import type { Target } from '../../target/cluster.ts';
 import { ExplainedDenial, explainDenial } from '../denial-hint.ts';
-import { isExpensive } from '../expensive-replay.ts';
 import type { ListedEntry } from './lines.ts';
 import {
   type ChangeQuery,
@@ -199,7 +200,7 @@ export class ChangeListing {
       if (!page.isConfirmed) this.omissions.isUnconfirmed = true;
       return page;
     } catch (error) {
-      if (!isExpensive(error) || this.#ifExpensive !== 'refuse') throw error;
+      if (!hasCode(error, 'Expensive') || this.#ifExpensive !== 'refuse') throw error;
       this.#output.err(`Warning: ${error.message}.\n`);
       this.#ifExpensive = 'once';
       return this.#read(part);

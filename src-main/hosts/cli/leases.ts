@@ -8,9 +8,8 @@ import type { ListedLease as Lease } from '#contract/leases/leases.ts';
 import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './keys/escaping.ts';
-import { jsonLine } from './keys/read.ts';
 import { type LeaseRow, leaseTable } from './lease-table.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from './output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output } from './output/output.ts';
 import { columnsOf } from './output/terminal.ts';
 import { type ClusterFlags, type Target, withCluster } from './target/cluster.ts';
 

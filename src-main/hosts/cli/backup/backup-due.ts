@@ -6,7 +6,7 @@ import { BackupFolder } from '#services/backups/backup-folder.ts';
 import { warningOf } from '#services/backups/series-warning.ts';
 import { checkSnapshotFile } from '#services/snapshots/check.ts';
 import { overviewWhere } from '../clusters/cluster-state.ts';
-import { EXIT_OK, EXIT_WARNING, type Output } from '../output/output.ts';
+import { EXIT_OK, EXIT_WARNING, jsonLine, type Output } from '../output/output.ts';
 import type { Target } from '../target/cluster.ts';
 
 const HOUR_MS = 3_600_000;
@@ -88,7 +88,7 @@ export function reportNotDue(
   output: Output,
 ): number {
   // cron mails any output, so there is none unless something is wrong.
-  if (json) output.out(`${JSON.stringify({ ok: true, isDue: false, file, atMs })}\n`);
+  if (json) output.out(jsonLine({ ok: true, isDue: false, file, atMs }));
   if (message === undefined) return EXIT_OK;
   output.err(`Warning: no backup is due, but ${file} was saved with a warning: ${message}\n`);
   return EXIT_WARNING;

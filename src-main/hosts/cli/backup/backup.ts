@@ -18,7 +18,7 @@ import { overviewOfMembers, overviewWhere } from '../clusters/cluster-state.ts';
 import { Deadline } from '../deadline.ts';
 import { shellQuote } from '../environment.ts';
 import { countKeys } from '../keys/bulk/operation.ts';
-import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
+import { EXIT_OK, EXIT_WARNING, jsonLine, type Output, UsageError } from '../output/output.ts';
 import { suggest } from '../suggested-command.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { defaultCluster } from '../target/default-cluster.ts';
@@ -239,7 +239,7 @@ function evidenceOf(record: SeriesRecord, signal: AbortSignal): Evidence {
 /** Returns the line that --json prints for a failure. */
 export function failureLine(error: unknown, more: { node?: string } = {}): string {
   const code = error instanceof CodedError ? error.code : 'Internal';
-  return `${JSON.stringify({ ok: false, ...more, error: { code, message: errorMessage(error) } })}\n`;
+  return jsonLine({ ok: false, ...more, error: { code, message: errorMessage(error) } });
 }
 
 export function asFolderError(error: unknown, dir: string): unknown {

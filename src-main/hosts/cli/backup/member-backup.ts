@@ -6,8 +6,14 @@ import { defaultDataDir } from '#supervisor/default-data-dir.ts';
 import { CallError } from '../../control/client.ts';
 import { listedMember, noSuchMember, surveyMembers } from '../find-member.ts';
 import { countKeys } from '../keys/bulk/operation.ts';
-import { jsonLine } from '../keys/read.ts';
-import { EXIT_FAILURE, EXIT_OK, EXIT_WARNING, type Output, printError } from '../output/output.ts';
+import {
+  EXIT_FAILURE,
+  EXIT_OK,
+  EXIT_WARNING,
+  jsonLine,
+  type Output,
+  printError,
+} from '../output/output.ts';
 import { type Target, withCluster } from '../target/cluster.ts';
 import {
   asFolderError,

@@ -10,7 +10,7 @@ import { failure } from '#remote/failure.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { flawOf, writeSnapshot } from '../backup/write-snapshot.ts';
 import { type DataFolderOptions, withDataFolder, withSharedFolder } from '../data-folder.ts';
-import { EXIT_OK, EXIT_WARNING, type Output, UsageError } from '../output/output.ts';
+import { EXIT_OK, EXIT_WARNING, jsonLine, type Output, UsageError } from '../output/output.ts';
 import { requireConsent } from '../prompt.ts';
 import { removedData } from '../removed-data.ts';
 import { dataDirFlag, suggest } from '../suggested-command.ts';
@@ -326,8 +326,4 @@ export function actOnNode(
     if ('fullAlarm' in result) reportStart(result, savedTarget(clusterId, options), output);
     return overviewOf(client, clusterId);
   });
-}
-
-function jsonLine(value: unknown): string {
-  return `${JSON.stringify(value)}\n`;
 }

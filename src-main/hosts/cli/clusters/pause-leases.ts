@@ -4,7 +4,7 @@ import type { Withdrawal } from '#contract/clusters/lease-holders.ts';
 import { readDefinition } from '#supervisor/definition.ts';
 import { findUntold } from '#supervisor/lease-holders.ts';
 import { withDataFolder } from '../data-folder.ts';
-import { EXIT_OK, type Output } from '../output/output.ts';
+import { EXIT_OK, jsonLine, type Output } from '../output/output.ts';
 import type { CommonOptions } from './clusters.ts';
 import { findCluster } from './find-cluster.ts';
 import { callUp, findUp, UP_CLUSTER } from './up-control.ts';
@@ -32,7 +32,7 @@ export async function pauseLeases(
   const upFolder = await findUp(cluster, options);
   const { id, untoldClients } = await (upFolder === undefined ? onSaved() : onUp(upFolder));
   const result = { id, isLeaseExpiryPaused: isPaused, untoldClients };
-  if (options.json) output.out(`${JSON.stringify(result)}\n`);
+  if (options.json) output.out(jsonLine(result));
   else output.out(isPaused ? pauseNotice(id, options.dataDir) : `Resumed lease expiry in ${id}\n`);
   warnOfUntold(result, output);
   return EXIT_OK;

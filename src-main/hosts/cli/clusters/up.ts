@@ -14,7 +14,7 @@ import { findUntold } from '#supervisor/lease-holders.ts';
 import { describeExit, type NodeSnapshot } from '#supervisor/node-state.ts';
 import { openStandalone } from '#supervisor/standalone.ts';
 import { environmentLines } from '../environment.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, printError } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output, printError } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import { Shutdown } from '../shutdown.ts';
 import { clientHostJson, clientHostLines, warnIfExposed } from './client-host.ts';
@@ -131,7 +131,7 @@ async function superviseUntilStopped(
       }
       await output.write(
         options.json
-          ? `${JSON.stringify({ ...started, certificates, ...clientHostJson(exposure) })}\n`
+          ? jsonLine({ ...started, certificates, ...clientHostJson(exposure) })
           : readyText(supervisor, overview, tookMs, options.throwAway === true),
       );
       void loadAllCode();

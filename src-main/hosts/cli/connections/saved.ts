@@ -5,8 +5,7 @@ import { failure } from '#remote/failure.ts';
 import type { ContractClient } from '../../control/client.ts';
 import { findCluster } from '../clusters/find-cluster.ts';
 import { flagHint } from '../keys/bulk/reasons.ts';
-import { jsonLine } from '../keys/read.ts';
-import type { Output } from '../output/output.ts';
+import { jsonLine, type Output } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import { canPrompt, prompt } from '../prompt.ts';
 

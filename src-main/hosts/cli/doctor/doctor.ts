@@ -7,7 +7,7 @@ import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { failure } from '#remote/failure.ts';
 import { LagMeter } from '#services/diagnosis/collect/lag-meter.ts';
 import { listJson } from '../clusters/cluster-report.ts';
-import { EXIT_OK, type Output, printError } from '../output/output.ts';
+import { EXIT_OK, jsonLine, type Output, printError } from '../output/output.ts';
 import { isSeenThroughLearners } from '../status/health.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { type Explained, explainFailedConnection } from '../target/failed-connection.ts';
@@ -48,7 +48,7 @@ export async function runDoctor(flags: DoctorFlags, output: Output): Promise<num
       const route = { credentials: [], ...target.route, metricsEndpoints };
       if (flags.json) {
         const result = { ...listJson([overview])[0], ...diagnosisJson(overview, route) };
-        output.out(`${JSON.stringify(result)}\n`);
+        output.out(jsonLine(result));
       } else {
         output.out(verdictText(overview) + findingsText(overview, route) + skippedText(overview));
       }
@@ -57,7 +57,7 @@ export async function runDoctor(flags: DoctorFlags, output: Output): Promise<num
   } catch (error) {
     const code = error instanceof CodedError ? error.code : 'Internal';
     const result = { findings: [], skipped: [], error: { code, message: errorMessage(error) } };
-    if (flags.json) output.out(`${JSON.stringify(result)}\n`);
+    if (flags.json) output.out(jsonLine(result));
     printError(output, error);
     return EXIT_NOT_EXAMINED;
   } finally {

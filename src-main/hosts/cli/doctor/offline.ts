@@ -11,7 +11,7 @@ import type { Step } from '#contract/diagnosis/steps.ts';
 import type { CauseId, LogReport, Verdict } from '#contract/startup/verdict.ts';
 import { startupMessage } from '#messages/startup.ts';
 import { failure } from '#remote/failure.ts';
-import { EXIT_OK, type Output, printError } from '../output/output.ts';
+import { EXIT_OK, jsonLine, type Output, printError } from '../output/output.ts';
 import { severityOf, verdictJson, verdictText } from './log-report.ts';
 import { examineMemberDir, type MemberDir } from './member-dir.ts';
 import {
@@ -79,7 +79,7 @@ export async function runOffline(flags: OfflineFlags, output: Output): Promise<n
       notes: [...notes, ...memberDirNotes(dirs)],
       ...(error !== undefined && { error: { code, message: errorMessage(error) } }),
     };
-    output.out(`${JSON.stringify(result)}\n`);
+    output.out(jsonLine(result));
   } else {
     const blocks = [
       ...verdicts.map((verdict) => verdictText(verdict, logName)),

@@ -1,7 +1,7 @@
 /** Implements `raftdeck doctor --upgrade`. */
 import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
 import type { UpgradeReport } from '#contract/diagnosis/upgrade.ts';
-import type { Output } from '../output/output.ts';
+import { jsonLine, type Output } from '../output/output.ts';
 import type { Target } from '../target/cluster.ts';
 import { commandLineFor, connectionNotes } from './plan-commands.ts';
 import { deploymentText, printable, stepsJson, stepsText } from './steps-report.ts';
@@ -34,7 +34,7 @@ export async function runUpgradeCheck(
   if (json) {
     const steps = stepsJson(report.steps, commandLine);
     output.out(
-      `${JSON.stringify({ ...checksJson(report), steps, deployment: report.deployment ?? null, notes })}\n`,
+      jsonLine({ ...checksJson(report), steps, deployment: report.deployment ?? null, notes }),
     );
   } else {
     const noted = notes.map((note) => `\nNote: ${note}\n`).join('');

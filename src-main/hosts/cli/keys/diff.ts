@@ -16,7 +16,7 @@ import {
 } from '#services/compare/merge.ts';
 import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
-import { EXIT_OK, type Output, printError, UsageError } from '../output/output.ts';
+import { EXIT_OK, jsonLine, type Output, printError, UsageError } from '../output/output.ts';
 import type { Target } from '../target/cluster.ts';
 import { noOldValues } from '../target/store.ts';
 import {
@@ -32,7 +32,6 @@ import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
 import type { DriftRow, FindDrift } from './file-drift.ts';
 import type { FileFlags } from './file-report.ts';
 import { checkJoin } from './join-check.ts';
-import { jsonLine } from './read.ts';
 
 /** The exit codes of diff(1). */
 const EXIT_DIFFERENT = 1;

@@ -9,13 +9,12 @@ import type { ExportItem } from '#contract/keys/transfer.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { KeyExport } from '#services/keys/bulk/key-export.ts';
 import { withNewFile } from '../new-file.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output, UsageError } from '../output/output.ts';
 import type { ClusterFlags, Target } from '../target/cluster.ts';
 import { bufferPages, readCluster } from '../target/read-cluster.ts';
 import { countKeys } from './bulk/operation.ts';
 import { StatusLine } from './bulk/status-line.ts';
 import type { DecodeFlags } from './decode-options.ts';
-import { jsonLine } from './read.ts';
 import { type ScopeFlags, scopeOf } from './scope.ts';
 
 export interface ExportFlags extends ClusterFlags, ScopeFlags, DecodeFlags {

@@ -16,7 +16,7 @@ import { failure } from '#remote/failure.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { decodedEntry } from '#services/keys/files/write-decoded.ts';
 import { showValue } from '../output/escaped-output.ts';
-import { EXIT_OK, type Output } from '../output/output.ts';
+import { EXIT_OK, jsonLine, type Output } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { noticesOf, type PlanFlags, rulesOf } from './bulk/plan-report.ts';
@@ -25,7 +25,7 @@ import { lookUpLeases } from './deleted-leases.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
 import { warnIfExpensive } from './expensive-replay.ts';
 import { OLDER_MISSING } from './list-deleted.ts';
-import { jsonLine, noSuchKey } from './read.ts';
+import { noSuchKey } from './read.ts';
 
 const DEFAULT_VERSIONS = 20;
 const SHOWN_BYTES = 60;

@@ -1,13 +1,12 @@
 /** Implements `raftdeck keys list --deleted`. */
 import { readDeletedLeases, toLeaseFields } from '#common/leases/deleted-leases.ts';
 import { asText } from '#services/keys/files/as-text.ts';
-import { EXIT_OK, type Output } from '../output/output.ts';
+import { EXIT_OK, jsonLine, type Output } from '../output/output.ts';
 import type { Target } from '../target/cluster.ts';
 import { lookUpLeases } from './deleted-leases.ts';
 import { formatBytes } from './escaping.ts';
 import { announceCopy } from './expensive-replay.ts';
 import type { ListFlags } from './list-lines.ts';
-import { jsonLine } from './read.ts';
 
 export const OLDER_MISSING = 'The search reached its limit, so older deletions may be missing.\n';
 

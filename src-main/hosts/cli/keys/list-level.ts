@@ -1,11 +1,10 @@
 /** Implements `raftdeck keys list --one-level`. */
 import { MAX_COUNTED_FOLDERS, MAX_LEVEL_ENTRIES } from '#contract/keys/level.ts';
 import { asText } from '#services/keys/files/as-text.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output } from '../output/output.ts';
 import type { Target } from '../target/cluster.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
 import { endListing, formatRows, type ListFlags } from './list-lines.ts';
-import { jsonLine } from './read.ts';
 
 /** Prints the keys and folders directly below a prefix. Only JSON includes the number of keys in a folder. */
 export async function listLevel(

@@ -1,7 +1,7 @@
 /** The flags and the output that all forms of `raftdeck keys list` share. */
-import { EXIT_OK, type Output } from '../output/output.ts';
+import { EXIT_OK, jsonLine, type Output } from '../output/output.ts';
 import { formatLines } from './escaping.ts';
-import { jsonLine, type ReadFlags, rowJson } from './read.ts';
+import { type ReadFlags, rowJson } from './read.ts';
 import type { RangeFlags } from './scope.ts';
 
 export interface ListFlags extends ReadFlags, RangeFlags {

@@ -17,11 +17,10 @@ import { kubernetesMessage } from '#messages/kubernetes.ts';
 import { failure } from '#remote/failure.ts';
 import { userShell } from '../environment.ts';
 import { withNewFile } from '../new-file.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output, UsageError } from '../output/output.ts';
 import { type ClusterFlags, withCluster } from '../target/cluster.ts';
 import { type EscapeOptions, parseArgument } from './escaping.ts';
 import { warnIfExpensive } from './expensive-replay.ts';
-import { jsonLine } from './read.ts';
 
 export interface ManifestFlags extends ClusterFlags, EscapeOptions {
   json?: true;

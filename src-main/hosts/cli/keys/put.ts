@@ -3,11 +3,10 @@
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { CallError } from '../../control/client.ts';
-import { EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { EXIT_OK, jsonLine, type Output, UsageError } from '../output/output.ts';
 import { readAtMost } from '../read-input.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { type EscapeOptions, parseArgument } from './escaping.ts';
-import { jsonLine } from './read.ts';
 
 export interface PutFlags extends ClusterFlags, EscapeOptions {
   json?: true;

@@ -4,7 +4,7 @@ import type { ContractErrorCode } from '#contract/errors.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 import { failure } from '#remote/failure.ts';
 import { asText } from '#services/keys/files/as-text.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output } from '../output/output.ts';
 import type { ClusterFlags, Target } from '../target/cluster.ts';
 import type { DirectRead } from '../target/direct.ts';
 import type { DecodeFlags } from './decode-options.ts';
@@ -98,8 +98,4 @@ export function noSuchKey(
   const when = flags.rev ? ` at revision ${flags.rev}` : '';
   const names = keys.map((key) => formatBytes(key, flags)).join(', ');
   return failure('NotFound', `there is no key ${names}${when}`);
-}
-
-export function jsonLine(value: unknown): string {
-  return `${JSON.stringify(value)}\n`;
 }

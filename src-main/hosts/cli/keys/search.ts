@@ -6,11 +6,11 @@ import { hasFieldTerm, typedWords } from '#common/changes/typed-words.ts';
 import type { SearchHit } from '#contract/keys/search.ts';
 import { isUnreliable } from '#contract/snapshots/info.ts';
 import { searchGapOf, type UnsearchedValues } from '#contract/values/decoded.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output, UsageError } from '../output/output.ts';
 import { type Target, withCluster } from '../target/cluster.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { formatBytes, parseArgument } from './escaping.ts';
-import { jsonLine, type ReadFlags, rowJson } from './read.ts';
+import { type ReadFlags, rowJson } from './read.ts';
 import { oneRange, type RangeFlags } from './scope.ts';
 
 export interface SearchFlags extends ReadFlags, RangeFlags, DecodeFlags {

@@ -16,12 +16,11 @@ import {
 } from '#contract/storage/usage.ts';
 import { asText } from '#services/keys/files/as-text.ts';
 import { currentOverview } from '../clusters/cluster-state.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output, UsageError } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { type EscapeOptions, formatBytes, parseArgument } from './escaping.ts';
 import { READS_SNAPSHOT, warnIfExpensive } from './expensive-replay.ts';
-import { jsonLine } from './read.ts';
 
 const DEFAULT_ENTRIES = 20;
 const OBSERVE_MS = 2 * MIN_OBSERVED_MS;

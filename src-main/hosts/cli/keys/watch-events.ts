@@ -8,13 +8,13 @@ import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import type { DecodedValue } from '#contract/values/decoded.ts';
 import type { WatchEventView } from '#contract/watch/watch.ts';
 import { asText } from '#services/keys/files/as-text.ts';
-import type { Output } from '../output/output.ts';
+import { jsonLine, type Output } from '../output/output.ts';
 import type { Target } from '../target/cluster.ts';
 import { summaryText } from './changes/lines.ts';
 import { decodedJson, decoderFor, notesOf } from './decode.ts';
 import type { DecodeFlags } from './decode-options.ts';
 import { type EscapeOptions, formatBytes, valueLine } from './escaping.ts';
-import { jsonLine, rowJson } from './read.ts';
+import { rowJson } from './read.ts';
 import type { WatchLeases } from './watch-leases.ts';
 
 /** The cost of a diff grows quadratically, so texts that differ more are shown as one replacement. */

@@ -74,8 +74,12 @@ export function printError(output: Output, error: unknown): void {
   output.failed?.(error);
 }
 
+export function jsonLine(value: unknown): string {
+  return `${JSON.stringify(value)}\n`;
+}
+
 /** Returns the line of JSON that describes a failure. */
 export function failureJson(error: unknown): string {
   const { code = 'Internal', hint } = error instanceof CodedError ? error : {};
-  return `${JSON.stringify({ ok: false, error: { code, message: errorMessage(error), hint } })}\n`;
+  return jsonLine({ ok: false, error: { code, message: errorMessage(error), hint } });
 }

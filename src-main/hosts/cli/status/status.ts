@@ -7,7 +7,7 @@ import { failure } from '#remote/failure.ts';
 import { examined, overviewWhere } from '../clusters/cluster-state.ts';
 import { findCluster } from '../clusters/find-cluster.ts';
 import { withSharedFolder } from '../data-folder.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output, UsageError } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output, UsageError } from '../output/output.ts';
 import { wrapProse } from '../output/wrap.ts';
 import { suggest } from '../suggested-command.ts';
 import { type ClusterFlags, withCluster } from '../target/cluster.ts';
@@ -90,7 +90,7 @@ async function jsonOf(overview: ClusterOverview, route: Route): Promise<string> 
   const { statusJson } = await import('../clusters/cluster-report.ts');
   const { servesWrites, alarms } = healthOf(overview);
   const members = overview.nodes.map((node) => memberJson(node, overview));
-  return `${JSON.stringify({ ...statusJson(overview, route), servesWrites, alarms, members })}\n`;
+  return jsonLine({ ...statusJson(overview, route), servesWrites, alarms, members });
 }
 
 async function showOne(flags: StatusFlags, output: Output): Promise<number> {
@@ -113,7 +113,7 @@ async function showOne(flags: StatusFlags, output: Output): Promise<number> {
 export async function listMembers(flags: StatusFlags, output: Output): Promise<number> {
   const { overview, route } = await examine(flags, output);
   const { cluster, nodes } = overview;
-  const lines = nodes.map((node) => `${JSON.stringify(memberJson(node, overview))}\n`);
+  const lines = nodes.map((node) => jsonLine(memberJson(node, overview)));
   output.out(flags.json ? lines.join('') : memberTable(overview));
   if (knowsMembers(cluster)) return EXIT_OK;
   const message = 'the cluster did not list its members, so these rows are only its addresses';

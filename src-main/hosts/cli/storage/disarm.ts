@@ -1,8 +1,7 @@
 /** Implements `raftdeck storage disarm`, which clears one type of alarm. etcdctl's `alarm disarm` clears all of them. */
 import type { AlarmType } from '#contract/storage/storage.ts';
 import { throwWithForceHint } from '../force-hint.ts';
-import { jsonLine } from '../keys/read.ts';
-import { EXIT_OK, type Output } from '../output/output.ts';
+import { EXIT_OK, jsonLine, type Output } from '../output/output.ts';
 import { type ClusterFlags, withCluster } from '../target/cluster.ts';
 
 export interface DisarmFlags extends ClusterFlags {

@@ -12,8 +12,7 @@ import {
 import { asText } from '#services/keys/files/as-text.ts';
 import { currentOverview } from '../clusters/cluster-state.ts';
 import { formatBytes } from '../keys/escaping.ts';
-import { jsonLine } from '../keys/read.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from '../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output } from '../output/output.ts';
 import { table } from '../output/table.ts';
 import { type ClusterFlags, withCluster } from '../target/cluster.ts';
 

@@ -1,13 +1,13 @@
 /** Implements the bulk commands `raftdeck keys copy`, `move`, `delete` and `lease`. */
 
 import type { BulkAction, BulkScope } from '#contract/keys/bulk.ts';
-import { EXIT_OK, type Output, UsageError } from '../../output/output.ts';
+import { EXIT_OK, jsonLine, type Output, UsageError } from '../../output/output.ts';
 import { requireConsent } from '../../prompt.ts';
 import { suggest } from '../../suggested-command.ts';
 import { type ClusterFlags, clusterName, withCluster } from '../../target/cluster.ts';
 import { hasSecondCluster } from '../../target/two-clusters.ts';
 import { formatBytes, keyArgument, parseArgument } from '../escaping.ts';
-import { jsonLine, noSuchKey } from '../read.ts';
+import { noSuchKey } from '../read.ts';
 import { type ScopeFlags, scopeOf } from '../scope.ts';
 import { type Plan, planText, type ReviewFlags, reviewPlan } from './bulk-review.ts';
 import type { CopyAcrossFlags } from './copy-across.ts';

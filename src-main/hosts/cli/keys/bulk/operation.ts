@@ -3,11 +3,10 @@
 import { CodedError, hasCode } from '#base/errors.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 import type { StreamInput } from '#contract/streams.ts';
-import { EXIT_FAILURE, EXIT_OK, type Output } from '../../output/output.ts';
+import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output } from '../../output/output.ts';
 import { Shutdown } from '../../shutdown.ts';
 import { suggest } from '../../suggested-command.ts';
 import type { Target } from '../../target/cluster.ts';
-import { jsonLine } from '../read.ts';
 import { StatusLine } from './status-line.ts';
 import { type DownloadFlag, UNCHECKED_DELETIONS, withUndoHistory } from './undo-history.ts';
 

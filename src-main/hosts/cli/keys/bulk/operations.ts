@@ -6,12 +6,11 @@ import type { KeyOperation, SkippedKey } from '#contract/keys/operations.ts';
 import type { PlannedKey, PlanPreview } from '#contract/keys/plan.ts';
 import { failure } from '#remote/failure.ts';
 import { asText } from '#services/keys/files/as-text.ts';
-import { EXIT_OK, type Output } from '../../output/output.ts';
+import { EXIT_OK, jsonLine, type Output } from '../../output/output.ts';
 import { table } from '../../output/table.ts';
 import { suggest } from '../../suggested-command.ts';
 import { type ClusterFlags, type Target, withCluster } from '../../target/cluster.ts';
 import { type EscapeOptions, formatBytes, keyArgument } from '../escaping.ts';
-import { jsonLine } from '../read.ts';
 import {
   countKeys,
   nextSteps,

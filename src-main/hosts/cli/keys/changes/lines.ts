@@ -13,10 +13,10 @@ import {
 } from '#contract/history/history.ts';
 import type { DeletedKeyLease } from '#contract/leases/ended.ts';
 import { asText } from '#services/keys/files/as-text.ts';
+import { jsonLine } from '../../output/output.ts';
 import { widthOf } from '../../output/table.ts';
 import { cutLine, cutMiddle } from '../../output/terminal.ts';
 import { type EscapeOptions, formatBytes } from '../escaping.ts';
-import { jsonLine } from '../read.ts';
 
 const KINDS: readonly ChangeKind[] = ['created', 'changed', 'deleted'];
 const MAX_TERMINAL_KEYS = 3;

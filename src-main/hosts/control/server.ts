@@ -2,7 +2,9 @@
  * Serves the contract to the command line, over a WebSocket on a local socket. The socket's path and token are stored
  * in the data folder.
  */
+
 import { timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
@@ -79,14 +81,8 @@ export class ControlServer {
     await new Promise<void>((resolve) => this.#http.close(() => resolve()));
   }
 
-  #listen(): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#http.once('error', reject);
-      this.#http.listen(this.#address.path, () => {
-        this.#http.off('error', reject);
-        resolve();
-      });
-    });
+  async #listen(): Promise<void> {
+    await once(this.#http.listen(this.#address.path), 'listening');
   }
 
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {

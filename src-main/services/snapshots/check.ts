@@ -19,23 +19,22 @@ import { openFile, unusable } from './files.ts';
 import { errorOf, spawnReader } from './server-process.ts';
 
 /** Verifies the checksum, if there is one, and every page. Throws InvalidArgument for damage, NotFound, Unavailable. */
-export function checkSnapshotFile(
+export async function checkSnapshotFile(
   path: string,
   signal?: AbortSignal,
 ): Promise<CheckedSnapshot & { hasChecksum: boolean }> {
-  return withFile(path, async (file) => {
-    const done = new AbortController();
-    const pages = checkPages(file, path, AbortSignal.any([done.signal, signal ?? done.signal]));
-    // Both checks run concurrently, and the checksum's error takes precedence.
-    const pagesEnded = pages.catch(() => {});
-    try {
-      const hasChecksum = await verifyChecksum(file, path);
-      return { ...(await pages), hasChecksum };
-    } finally {
-      done.abort();
-      await pagesEnded;
-    }
-  });
+  await using file = await openFile(path);
+  const done = new AbortController();
+  const pages = checkPages(file, path, AbortSignal.any([done.signal, signal ?? done.signal]));
+  // Both checks run concurrently, and the checksum's error takes precedence.
+  const pagesEnded = pages.catch(() => {});
+  try {
+    const hasChecksum = await verifyChecksum(file, path);
+    return { ...(await pages), hasChecksum };
+  } finally {
+    done.abort();
+    await pagesEnded;
+  }
 }
 
 /** `path` names the file in errors. Throws InvalidArgument for damage, or Unavailable. */
@@ -59,22 +58,15 @@ export async function checkDatabaseFile(
 export const nullIfDamaged = fallbackOn('InvalidArgument', null);
 
 /** Throws if either file is unreadable or damaged. */
-export function compareSnapshots(
+export async function compareSnapshots(
   older: string,
   newer: string,
   signal?: AbortSignal,
 ): Promise<Lineage> {
-  return withFile(older, (olderFile) =>
-    withFile(newer, async (newerFile) => {
-      const child = spawnReader([COMPARE_FLAG], newerFile, olderFile);
-      return (await resultOf<'compared'>(child, older, signal)).lineage;
-    }),
-  );
-}
-
-async function withFile<T>(path: string, work: (file: FileHandle) => Promise<T>): Promise<T> {
-  const file = await openFile(path);
-  return work(file).finally(() => file.close());
+  await using olderFile = await openFile(older);
+  await using newerFile = await openFile(newer);
+  const child = spawnReader([COMPARE_FLAG], newerFile, olderFile);
+  return (await resultOf<'compared'>(child, older, signal)).lineage;
 }
 
 /** Returns the child's only report, and kills the child. */

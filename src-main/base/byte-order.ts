@@ -22,6 +22,10 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && compareBytes(a, b) === 0;
 }
 
+export function startsWith(bytes: Uint8Array, prefix: Uint8Array): boolean {
+  return bytes.length >= prefix.length && equalBytes(bytes.subarray(0, prefix.length), prefix);
+}
+
 /**
  * Returns the exclusive end of a prefix's range, as etcd's clients compute it: the last byte below 0xff is incremented.
  * If there is none, the result is a zero byte, which means the end of the key space.

@@ -1,15 +1,11 @@
-import { equalBytes, prefixRangeEnd } from './byte-order.ts';
+import { prefixRangeEnd } from './byte-order.ts';
 
-export { compareBytes, equalBytes } from './byte-order.ts';
+export { compareBytes, equalBytes, startsWith } from './byte-order.ts';
 
 /** The keys from `key` up to, but excluding, `end`. An end of one zero byte means the end of the key space. */
 export interface KeyRange {
   key: Buffer;
   end: Buffer;
-}
-
-export function startsWith(bytes: Uint8Array, prefix: Uint8Array): boolean {
-  return bytes.length >= prefix.length && equalBytes(bytes.subarray(0, prefix.length), prefix);
 }
 
 /** Returns `prefixRangeEnd` as a Buffer. */

@@ -1,6 +1,6 @@
 // Compares the keys and ranges of requests.
 
-import { compareBytes, equalBytes, prefixRangeEnd } from '#base/byte-order.ts';
+import { compareBytes, equalBytes, prefixRangeEnd, startsWith } from '#base/byte-order.ts';
 import type { Effect, KeySpan } from '#contract/clients/rows.ts';
 
 function isBefore(key: Uint8Array, end: Uint8Array): boolean {
@@ -14,7 +14,7 @@ export function covers({ key: start, rangeEnd }: KeySpan, key: Uint8Array): bool
 
 /** Returns whether the span can contain a key with this prefix. */
 export function touches({ key, rangeEnd }: KeySpan, prefix: Uint8Array): boolean {
-  if (rangeEnd.length === 0) return equalBytes(key.subarray(0, prefix.length), prefix);
+  if (rangeEnd.length === 0) return startsWith(key, prefix);
   return isBefore(key, prefixRangeEnd(prefix)) && isBefore(prefix, rangeEnd);
 }
 
@@ -31,7 +31,7 @@ export function isHiddenSpan(
   const isOneKey = rangeEnd.length === 0;
   if (isOneKey && hiddenKeys.some((hidden) => equalBytes(hidden, key))) return true;
   return hiddenPrefixes.some((prefix) => {
-    if (!prefix.every((byte, i) => key[i] === byte)) return false;
+    if (!startsWith(key, prefix)) return false;
     return isOneKey || !isBefore(prefixRangeEnd(prefix), rangeEnd);
   });
 }

@@ -1,5 +1,6 @@
 /** Checks whether keys belong to a Kubernetes store. */
 
+import { startsWith } from '#base/byte-order.ts';
 import type { KubernetesStore } from '#contract/kubernetes/store.ts';
 import { utf8Decode, utf8Encode } from '../escapes.ts';
 
@@ -44,10 +45,6 @@ function overlaps({ prefix, rangeEnd }: PrefixOrRange, store: Uint8Array): boole
   if (rangeEnd === undefined) return startsWith(store, prefix);
   const hasNoEnd = rangeEnd.length === 1 && rangeEnd[0] === 0;
   return isBefore(prefix, store) && (hasNoEnd || isBefore(store, rangeEnd));
-}
-
-function startsWith(bytes: Uint8Array, prefix: Uint8Array): boolean {
-  return prefix.every((byte, i) => bytes[i] === byte);
 }
 
 function isBefore(a: Uint8Array, b: Uint8Array): boolean {

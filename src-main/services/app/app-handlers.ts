@@ -1,5 +1,4 @@
-import type { AppInfo } from '#contract/app/app.ts';
-import { APP_CALLS, APP_STREAMS } from '#contract/app/app.ts';
+import { APP_CALLS, APP_STREAMS, type AppInfo } from '#contract/app/app.ts';
 import { SHARED_WORKSPACE } from '#contract/app/shared.ts';
 import type { ClustersService } from '../clusters/clusters.ts';
 import type { FeatureHandlers } from '../session/feature-handlers.ts';

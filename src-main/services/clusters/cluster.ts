@@ -2,8 +2,7 @@ import { join } from 'node:path';
 import type { Clock } from '#base/clock.ts';
 import { type Disposable, DisposableStore } from '#base/disposable.ts';
 import { quotaUse } from '#common/storage/quota-warning.ts';
-import type { ConnectionType } from '#contract/clusters/capabilities.ts';
-import { can } from '#contract/clusters/capabilities.ts';
+import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
 import type { ClientSettings, ClusterKind, ClusterTraits } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { ROOT } from '#contract/users/rights.ts';
@@ -261,12 +260,7 @@ export class Cluster implements Disposable {
     settings: AccessSettings,
     clusterId?: bigint,
   ): void {
-    if (clusterId !== this.#identity.clusterId) {
-      this.#tools?.storage.forgetHistory();
-      this.revisionTimes.expire();
-      this.lists.dispose();
-      this.#tools?.leases.forgetObservations();
-    }
+    if (clusterId !== this.#identity.clusterId) this.#forgetHistory();
     this.#identity.reset(clusterId);
     this.#probe = null;
     this.#endpoints = endpoints.map((endpoint) => parseEndpoint(endpoint).url);
@@ -388,12 +382,16 @@ export class Cluster implements Disposable {
     tokens?.drop(tokens.known());
     this.access.reset();
     this.kubernetes.expire();
+    this.#forgetHistory();
+    this.#tools?.clients.log.authors.clear();
+    this.monitor.reconnect();
+  }
+
+  #forgetHistory(): void {
     this.#tools?.storage.forgetHistory();
     this.revisionTimes.expire();
     this.lists.dispose();
-    this.#tools?.clients.log.authors.clear();
     this.#tools?.leases.forgetObservations();
-    this.monitor.reconnect();
   }
 
   #kubernetes(): Pick<ClusterTraits, 'kubernetes'> {

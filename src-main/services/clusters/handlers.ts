@@ -119,10 +119,7 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<`${P
       },
       'nodes.kill': (input) => done(nodes(input).killNode(input.node)),
       'nodes.restart': (input) => local.runNode(input.clusterId, input.node, 'restartNode'),
-      'nodes.pause': async (input) => {
-        await nodes(input).pauseNode(input.node);
-        return {};
-      },
+      'nodes.pause': (input) => done(nodes(input).pauseNode(input.node)),
       'nodes.resume': async (input) => {
         nodes(input).resumeNode(input.node);
         return {};

@@ -10,9 +10,9 @@ import type {
   RevisionSpan,
   SelectedRevision,
 } from '#contract/history/history.ts';
-import { nameOf } from '../keys/key-lookup.ts';
+import { keyOf, nameOf } from '../keys/key-lookup.ts';
 import { revisionNow } from '../keys/keys.ts';
-import { KeyListing, keyOf } from '../keys/revisions/key-listing.ts';
+import { KeyListing } from '../keys/revisions/key-listing.ts';
 import { planCheapReplay } from '../keys/revisions/replay-guard.ts';
 import { addChange, emptyEntry, previousUnknown } from './entry.ts';
 import { type HistorySource, replayChanges } from './events.ts';

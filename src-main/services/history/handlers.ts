@@ -1,5 +1,4 @@
-import type { HistoryPage } from '#contract/history/history.ts';
-import { HISTORY_CALLS, HISTORY_STREAMS } from '#contract/history/history.ts';
+import { HISTORY_CALLS, HISTORY_STREAMS, type HistoryPage } from '#contract/history/history.ts';
 import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';

@@ -11,8 +11,8 @@ import {
   type RevisionSpan,
   type SelectedRevision,
 } from '#contract/history/history.ts';
-import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
-import { KeyListing, keyOf } from '../keys/revisions/key-listing.ts';
+import { KeyLookup, keyOf, nameOf } from '../keys/key-lookup.ts';
+import { KeyListing } from '../keys/revisions/key-listing.ts';
 import {
   findContinuation,
   keysIn,

@@ -4,9 +4,9 @@ import { hasCode } from '#base/errors.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { OtherKeys } from '#contract/history/history.ts';
-import { nameOf } from '../keys/key-lookup.ts';
+import { keyOf, nameOf } from '../keys/key-lookup.ts';
 import { revisionNow } from '../keys/keys.ts';
-import { KeyListing, keyOf } from '../keys/revisions/key-listing.ts';
+import { KeyListing } from '../keys/revisions/key-listing.ts';
 import {
   type ChangeQuery,
   groupRevisions,

@@ -1,7 +1,7 @@
 import { storesMessage } from '#messages/stores.ts';
 import type { KeyStore } from '#remote/stores/key-store.ts';
 import { failure } from '../shared/errors.ts';
-import { nameOf } from './key-lookup.ts';
+import { keyOf, nameOf } from './key-lookup.ts';
 
 /** The names of this many keys take about 200 MB. */
 const MAX_KEYS = 2_000_000;
@@ -124,10 +124,6 @@ export class KeyIndex {
     this.#onListed(prefix, unreadable);
     return listing;
   }
-}
-
-export function keyOf(name: string): Buffer {
-  return Buffer.from(name, 'latin1');
 }
 
 /** Returns the position of the first name that is not before `name`. */

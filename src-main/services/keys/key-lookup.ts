@@ -124,3 +124,8 @@ function nextLimit(rows: readonly KeyValue[], wanted: number): number {
 export function nameOf(key: Uint8Array): string {
   return Buffer.from(key).toString('latin1');
 }
+
+/** The inverse of `nameOf`. */
+export function keyOf(name: string): Buffer {
+  return Buffer.from(name, 'latin1');
+}

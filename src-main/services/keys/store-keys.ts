@@ -17,8 +17,8 @@ import {
 } from '#proto/etcd/rpc.ts';
 import { isTree, type KeyStore } from '#remote/stores/key-store.ts';
 import { failure } from '../shared/errors.ts';
-import { KeyIndex, keyOf, positionOf } from './key-index.ts';
-import { nameOf } from './key-lookup.ts';
+import { KeyIndex, positionOf } from './key-index.ts';
+import { keyOf, nameOf } from './key-lookup.ts';
 import { isBefore } from './key-seek.ts';
 import { toRow } from './keys.ts';
 import { NO_END } from './range-cursor.ts';

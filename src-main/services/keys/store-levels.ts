@@ -3,8 +3,8 @@ import type { CallParsed } from '#contract/calls.ts';
 import type { KeyLevel, KeyLevelEntry } from '#contract/keys/level.ts';
 import { KeyValue } from '#proto/etcd/kv.ts';
 import type { ChildCount, TreeStore } from '#remote/stores/key-store.ts';
-import { keyOf, positionOf } from './key-index.ts';
-import { nameOf } from './key-lookup.ts';
+import { positionOf } from './key-index.ts';
+import { keyOf, nameOf } from './key-lookup.ts';
 import { toRow } from './keys.ts';
 
 export const NODE_SEPARATOR = '/';

@@ -126,10 +126,6 @@ export class LeaseRegister {
     return [...this.#known.keys()];
   }
 
-  has(id: bigint): boolean {
-    return this.#known.has(id);
-  }
-
   /** Returns whether the lease is unknown or no longer exists. An overdue lease exists. */
   isGone(id: bigint): boolean {
     return this.#known.get(id)?.isGone ?? true;
@@ -235,12 +231,12 @@ export class LeaseRegister {
 
   /** Returns up to `max` leases that have never been read. */
   firstUnread(max: number): bigint[] {
-    return take(this.#unread, max);
+    return this.#unread.values().take(max).toArray();
   }
 
   /** Returns the `max` leases with the oldest readings. */
   oldest(max: number): bigint[] {
-    return take(this.#known.keys(), max);
+    return this.#known.keys().take(max).toArray();
   }
 
   /** Returns up to `max` leases that need another reading. The longest waiting is first, so that none starves. */
@@ -439,13 +435,4 @@ export class LeaseRegister {
     if (known === undefined || (keys === 'never' && this.#known.size > FEW_LEASES)) return false;
     return this.#clock.nowMs() - known.keysReadAtMs >= KEYS_EVERY_MS;
   }
-}
-
-function take(ids: Iterable<bigint>, max: number): bigint[] {
-  const taken: bigint[] = [];
-  for (const id of ids) {
-    if (taken.length >= max) break;
-    taken.push(id);
-  }
-  return taken;
 }

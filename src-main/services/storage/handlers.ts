@@ -1,5 +1,4 @@
-import type { RevisionAt } from '#contract/storage/storage.ts';
-import { STORAGE_CALLS, STORAGE_STREAMS } from '#contract/storage/storage.ts';
+import { type RevisionAt, STORAGE_CALLS, STORAGE_STREAMS } from '#contract/storage/storage.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';

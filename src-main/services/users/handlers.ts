@@ -1,5 +1,4 @@
-import type { UserTable } from '#contract/users/users.ts';
-import { USER_CALLS } from '#contract/users/users.ts';
+import { USER_CALLS, type UserTable } from '#contract/users/users.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { type ClusterAccess, knownOrThrow } from './access.ts';

@@ -1,8 +1,7 @@
 import type { Clock } from '#base/clock.ts';
 import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
 import type { StreamParsed } from '#contract/streams.ts';
-import type { WatchItem } from '#contract/watch/watch.ts';
-import { WATCH_CALLS, WATCH_STREAMS } from '#contract/watch/watch.ts';
+import { WATCH_CALLS, WATCH_STREAMS, type WatchItem } from '#contract/watch/watch.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { toRange } from '../keys/keys.ts';
 import type { LeaseInspector } from '../leases/leases.ts';

@@ -15,11 +15,11 @@ import { PROFILE_CALLS, type ProfileInput } from '#contract/clusters/profiles.ts
 import { clustersMessage } from '#messages/clusters.ts';
 import { failure, zodMessage } from '../../shared/errors.ts';
 import type { ClusterAppearance } from '../cluster-appearances.ts';
+import { PEM_PARTS } from './profile-access.ts';
 import { hasSameAddresses, type RemoteProfile } from './profiles.ts';
 
 const MAX_NAME_CHARS = 64;
 const MAX_CONNECTIONS = 200;
-const PEM_PARTS = ['ca', 'cert', 'key'] as const;
 
 const profile = PROFILE_CALLS['clusters.addRemote'].input
   .omit({ user: true, etcdClusterId: true, requiresFreeName: true, copyOf: true })

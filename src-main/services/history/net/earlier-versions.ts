@@ -2,10 +2,10 @@
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
+import { keyOf } from '../../keys/key-lookup.ts';
 import {
   byName,
   type KeyListing,
-  keyOf,
   type ListedKey,
   type PlacedKey,
   placeKeys,

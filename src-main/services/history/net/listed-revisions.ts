@@ -8,12 +8,11 @@ import type {
   RevisionSpan,
   SelectedRevision,
 } from '#contract/history/history.ts';
-import { nameOf } from '../../keys/key-lookup.ts';
+import { keyOf, nameOf } from '../../keys/key-lookup.ts';
 import { findDeletions } from '../../keys/revisions/deletion-revisions.ts';
 import {
   byName,
   type KeyListing,
-  keyOf,
   type ListedKey,
   placeKeys,
 } from '../../keys/revisions/key-listing.ts';

@@ -7,11 +7,11 @@ import { hasCode } from '#base/errors.ts';
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
 import type { HistoryPage, RevisionSpan } from '#contract/history/history.ts';
 import type { HistoryBounds } from '#contract/keys/past.ts';
+import { keyOf } from '../../keys/key-lookup.ts';
 import { historyBounds } from '../../keys/revisions/history-bounds.ts';
 import {
   byName,
   KeyListing,
-  keyOf,
   type ListedKey,
   type ListingLimits,
   type PlacedKey,

@@ -4,7 +4,7 @@ import { crosses } from '#base/threshold.ts';
 import { intersect, type Span, toSpan } from '#common/users/spans.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { mapInParallel } from '../../shared/parallel.ts';
-import { nameOf } from '../key-lookup.ts';
+import { keyOf, nameOf } from '../key-lookup.ts';
 import { FIRST_KEY } from '../keys.ts';
 import { PAGE_TIMEOUT_MS, scanPages } from '../paged-scan.ts';
 import { readStoreSize } from './replay-cost.ts';
@@ -43,10 +43,6 @@ export interface PlacedKey extends ListedKey {
 interface Part extends KeyRange {
   first: number;
   last: number;
-}
-
-export function keyOf(name: string): Buffer {
-  return Buffer.from(name, 'latin1');
 }
 
 export function byName(a: ListedKey, b: ListedKey): number {

@@ -7,12 +7,11 @@ import { firstIndex } from '#base/first-index.ts';
 import { sharedFolder } from '#common/keys/folders.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { mapInParallel } from '../../shared/parallel.ts';
-import { nameOf } from '../key-lookup.ts';
+import { keyOf, nameOf } from '../key-lookup.ts';
 import { type Deletion, findDeletions } from './deletion-revisions.ts';
 import {
   byName,
   type KeyListing,
-  keyOf,
   type ListedKey,
   type PlacedKey,
   placeKeys,

@@ -19,8 +19,7 @@ import {
   votersOf,
 } from './conditions.ts';
 import type { Action, Condition, Part, Scenario, ScenarioStep } from './schema.ts';
-import type { ScenarioCluster } from './stage.ts';
-import { Stage } from './stage.ts';
+import { type ScenarioCluster, Stage } from './stage.ts';
 
 const DEFAULT_WITHIN_MS = 30_000;
 const POLL_MS = 250;

@@ -198,6 +198,10 @@ export const importsMessage = defineMessages('imports', {
     en: 'The file is a response of etcd that lists no keys, so its fields are read as keys. To export keys, use etcdctl get --prefix -w json.',
     zh: '该文件是 etcd 的响应，但其中没有键列表，因此其字段被读取为键。如需导出键，请使用 etcdctl get --prefix -w json。',
   },
+  unnamedColumns: {
+    en: 'The keys are read from the column "{key}", and the values from "{value}". To read other columns, name them key and value.',
+    zh: '键从 "{key}" 列读取，值从 "{value}" 列读取。要读取其他列，请将它们命名为 key 和 value。',
+  },
   paddedKey: {
     en: 'Keys start or end with spaces, which are kept. The first is in line {line}.',
     zh: '有些键的开头或结尾带有空格，这些空格会被保留。第一个在第 {line} 行。',

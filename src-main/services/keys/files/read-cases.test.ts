@@ -304,6 +304,17 @@ it.each<[string, number[]]>([
 });
 
 it.each([
+  ['Key,Value encoding,Revision\n/a,utf8,3\n/b,utf8,4\n', ['Key', 'Value encoding']],
+  ['Key,Revision,Value\n/a,3,one\n/b,4,two\n', []],
+  ['option_id,option_name,option_value\n1,/a,one\n2,/b,two\n', []],
+])('names the columns that it reads from %j, unless the header does', (content, columns) => {
+  const named = read(content).warnings.flatMap(
+    (warning) => /column "(.*)", and the values from "(.*)"\./.exec(warning)?.slice(1) ?? [],
+  );
+  expect(named).toEqual(columns);
+});
+
+it.each([
   [[base64('8080'), base64('db.example.com')], true],
   [[base64('8080'), 'db.example.com'], false],
   [['true', '8080'], false],

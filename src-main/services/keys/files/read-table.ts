@@ -22,6 +22,7 @@ import {
   isCertainHeader,
   judgeHeader,
   mayBeTitle,
+  namesColumns,
   repeats,
   widthOf,
 } from './table-header.ts';
@@ -167,6 +168,10 @@ export function* readTable(
       const used = Object.values(dbx ?? columns);
       for (const [i, cell] of cells.slice(0, width ?? 0).entries()) {
         if (!used.includes(i)) yield leftOut('column', cell.trim() || `${i + 1}`);
+      }
+      if (widthOf(row) > 2 && !namesColumns(row)) {
+        const [key = '', value = ''] = cells.map((cell) => displayText(cell.trim().slice(0, 200)));
+        yield { warning: importsMessage('unnamedColumns', { key, value }).text };
       }
     } else if (isRepeat(row)) {
       [columns, dbx] = [columnsOf(row), dbxColumns(row)];

@@ -152,6 +152,10 @@ function compoundColumns(row: Row): Columns | null {
   return columnsAmong(row.cells.map((cell) => wordsOf(cell).at(-1) ?? ''));
 }
 
+export function namesColumns(header: Row): boolean {
+  return (namedColumns(header) ?? compoundColumns(header)) !== null;
+}
+
 /** Returns the columns that the header names, or else the first two. */
 export function columnsOf(header: Row | undefined): Columns {
   const named = header && (namedColumns(header) ?? compoundColumns(header));

@@ -14,7 +14,10 @@ const NEWEST = 100;
 const header = { revision: NEWEST };
 const key = Buffer.from('k');
 const changes = [{ key, put: null, old: { value: Buffer.from('v'), lease: 0n } }];
-const deletion = { done: () => [{ entry: 1, revision: 5, steps: [{ changes }] }], close() {} };
+const deletion = {
+  done: () => [{ entry: 1, revision: 5, steps: [{ changes }] }],
+  async [Symbol.asyncDispose]() {},
+};
 
 /** Responds to one watch. The server ignores progress requests, as grpc-proxy does. */
 type Script = (call: FakeWatchCall) => void;

@@ -6,12 +6,11 @@ import Icon from '#components/Icon.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayText } from '#lib/bytes.ts';
-import { useMessages } from '#lib/context.ts';
+import { useT } from '#lib/context.ts';
 import type { AppState } from './app-state.svelte.ts';
-import { userMessages } from './user-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
-const w = useMessages(userMessages);
+const t = useT();
 const access = useAccess();
 
 const isLoggedIn = $derived(cluster.refusedUser === undefined && !cluster.needsLogin);
@@ -24,20 +23,20 @@ const level = $derived.by(() => {
 
 {#if cluster.needsLogin}
   <button class="hstack" type="button" data-testid="title-login" onclick={() => app.logIn(cluster.id)}>
-    <Icon name="user" size={14} />{app.i18n.t('login.open')}
+    <Icon name="user" size={14} />{t('login.open')}
   </button>
 {:else if name !== undefined}
   <button
     class="hstack"
     type="button"
-    title={w(`about_${level}`, { name })}
-    aria-label={w(`about_${level}`, { name })}
+    title={t(`login.about_${level}`, { name })}
+    aria-label={t(`login.about_${level}`, { name })}
     data-testid="current-user"
     onclick={() => app.navigate('users')}
   >
     <Icon name="user" size={14} />
     <span class="ell"><ExactText shown={displayText(name)} /></span>
-    {#if level === 'readOnly'}<span class="faint level">{w('readOnly')}</span>{/if}
+    {#if level === 'readOnly'}<span class="faint level">{t('login.readOnly')}</span>{/if}
   </button>
 {/if}
 

@@ -5,14 +5,13 @@ import { ContractCallError, errorText } from '#api/errors.ts';
 import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { useMessages } from '#lib/context.ts';
+import { useT } from '#lib/context.ts';
 import type { AppState } from '../app-state.svelte.ts';
 import ReadOnlyOffer from '../connect/ReadOnlyOffer.svelte';
 import SnapshotNotice from '../snapshots/SnapshotNotice.svelte';
-import { identityMessages } from './identity-messages.ts';
 
 const { app, cluster }: { app: AppState; cluster: ClusterSummary } = $props();
-const w = useMessages(identityMessages);
+const t = useT();
 
 function dismiss(): void {
   const clusterId = cluster.id;
@@ -24,10 +23,10 @@ function dismiss(): void {
 
 {#if cluster.replacement !== undefined}
   <Notice tone="warn" testid="cluster-replaced">
-    <b class="med">{w('replaced')}</b>
-    {w('replacedText', { ...cluster.replacement })}
+    <b class="med">{t('identity.replaced')}</b>
+    {t('identity.replacedText', { ...cluster.replacement })}
     {#snippet action()}
-      <Button size="sm" onclick={dismiss}>{w('dismiss')}</Button>
+      <Button size="sm" onclick={dismiss}>{t('identity.dismiss')}</Button>
     {/snippet}
   </Notice>
 {/if}
@@ -38,7 +37,7 @@ function dismiss(): void {
     {errorText(ContractCallError.from(cluster.wrongCluster))}
     {#snippet action()}
       {#if cluster.kind === 'remote'}
-        <Button size="sm" onclick={() => app.editConnection(cluster.id)}>{w('edit')}</Button>
+        <Button size="sm" onclick={() => app.editConnection(cluster.id)}>{t('identity.edit')}</Button>
       {/if}
     {/snippet}
   </Notice>

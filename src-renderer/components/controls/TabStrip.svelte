@@ -1,7 +1,7 @@
 <script lang="ts" generics="T">
 import { type Snippet, tick } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
-import { useMessages } from '#lib/context.ts';
+import { useT } from '#lib/context.ts';
 import { isDeleteKey } from '#lib/keyboard.ts';
 import Icon from '../Icon.svelte';
 import type { IconName } from '../icons.ts';
@@ -9,7 +9,6 @@ import Menu, { type MenuItem } from '../overlays/Menu.svelte';
 import Button from './Button.svelte';
 import { fittingTabs } from './fitting-tabs.ts';
 import IconButton from './IconButton.svelte';
-import { tabMessages } from './tab-messages.ts';
 
 interface Props {
   tabs: readonly T[];
@@ -51,7 +50,7 @@ let {
   children,
   mark,
 }: Props = $props();
-const w = useMessages(tabMessages);
+const t = useT();
 
 /** The space for the menu button, with and without the number of hidden tabs. */
 const MORE_PX = 96;
@@ -144,7 +143,7 @@ function onkeydown(event: KeyboardEvent, tab: T): void {
             icon="close"
             size="sm"
             tabindex={-1}
-            label={w('close', { name })}
+            label={t('tabs.close', { name })}
             testid="tab-close"
             onclick={() => {
               onclose(tab);
@@ -160,14 +159,14 @@ function onkeydown(event: KeyboardEvent, tab: T): void {
       bind:element={anchor}
       variant="quiet"
       size="sm"
-      title={menuLabel ?? w('menu')}
-      label={hidden.length === 0 ? (menuLabel ?? w('menu')) : undefined}
+      title={menuLabel ?? t('tabs.menu')}
+      label={hidden.length === 0 ? (menuLabel ?? t('tabs.menu')) : undefined}
       haspopup="menu"
       expanded={isMenuOpen}
       testid="tabs-menu"
       onclick={() => (isMenuOpen = !isMenuOpen)}
     >
-      {#if hidden.length > 0}{w('more', { n: hidden.length })}{/if}
+      {#if hidden.length > 0}{t('tabs.more', { n: hidden.length })}{/if}
       <Icon name="down" size={14} />
     </Button>
   {/if}
@@ -175,7 +174,7 @@ function onkeydown(event: KeyboardEvent, tab: T): void {
     open={isMenuOpen}
     {anchor}
     items={menuItems}
-    label={menuLabel ?? w('menu')}
+    label={menuLabel ?? t('tabs.menu')}
     {note}
     align="end"
     onclose={() => (isMenuOpen = false)}

@@ -258,7 +258,7 @@ onMount(() => {
   <TitleBar {app} onjump={() => openPalette('')} />
   <Sidebar {app} />
   <aside class="resize" aria-label={app.i18n.t('app.sidebarWidth')}><SidebarDivider {app} /></aside>
-  <main class="main" tabindex="-1" aria-label={view === null ? undefined : viewLabel(app.i18n, view)} aria-busy={app.connection.state !== 'open'}>
+  <main class="main fill-column" tabindex="-1" aria-label={view === null ? undefined : viewLabel(app.i18n, view)} aria-busy={app.connection.state !== 'open'}>
     {#if app.connection.lostSinceMs !== null}
       <ConnectionNotice {app} />
     {/if}
@@ -271,7 +271,7 @@ onMount(() => {
         <OutageNotice {cluster} overview={app.overview.current} client={app.client} />
       {/if}
     {/if}
-    <div class="view-place" class:above-toast={app.toasts.current !== null}>
+    <div class="view-place grow fill-height" class:above-toast={app.toasts.current !== null}>
       {#if route.kind === 'add'}
         <AddCluster {app} />
       {:else if route.kind === 'connect'}
@@ -333,18 +333,9 @@ onMount(() => {
   }
   .main {
     position: relative;
-    display: flex;
-    flex-direction: column;
     grid-area: main;
     container: pane / inline-size;
-    min-width: 0;
-    min-height: 0;
     overflow: hidden;
-  }
-  .view-place {
-    flex: 1;
-    min-height: 0;
-    min-width: 0;
   }
   .above-toast {
     --h-open-toast: var(--h-toast);

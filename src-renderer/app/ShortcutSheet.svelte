@@ -55,7 +55,7 @@ function close(): void {
           {#each rows as row}
             <div>
               <dt>{row.label}</dt>
-              <dd>{#each row.keys as key}<kbd class="kbd">{key}</kbd> {/each}</dd>
+              <dd class="nowrap flex gap-1">{#each row.keys as key}<kbd class="kbd">{key}</kbd> {/each}</dd>
             </div>
           {/each}
         </dl>
@@ -86,10 +86,5 @@ function close(): void {
     justify-content: space-between;
     gap: var(--s-2);
     min-height: 26px;
-  }
-  dd {
-    display: flex;
-    gap: var(--s-1);
-    white-space: nowrap;
   }
 </style>

@@ -116,7 +116,7 @@ $effect(() => (isSettled ? preload(MAIN_VIEWS.map(viewEntry)) : undefined));
     {#snippet failed(error, reset)}
       <EmptyState title={t('app.viewBroke')} text={w('brokeText')} testid="view-broke">
         <pre class="broke">{errorText(error)}</pre>
-        <div class="ways">
+        <div class="flex-row">
           <Button variant="primary" testid="view-reload" onclick={reset}>{w('reloadView')}</Button>
           <CopyButton
             text={() => detailsOf(error)}
@@ -146,9 +146,5 @@ $effect(() => (isSettled ? preload(MAIN_VIEWS.map(viewEntry)) : undefined));
     white-space: pre-wrap;
     overflow-wrap: anywhere;
     color: var(--fg-2);
-  }
-  .ways {
-    display: flex;
-    gap: var(--s-2);
   }
 </style>

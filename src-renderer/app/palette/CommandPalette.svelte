@@ -144,10 +144,11 @@ const groupNames = {
   }}
 >
   {#if open}
-    <div class="box">
+    <div class="box flex-column">
       <div class="query hstack">
         <Icon name="search" size={16} />
         <input
+          class="grow"
           bind:this={input}
           bind:value={query}
           role="combobox"
@@ -169,7 +170,7 @@ const groupNames = {
       <div class="results fill-scroll" id="{id}-results" role="listbox" aria-label={t('palette.results')}>
         {#each results as result, index (result.item.id)}
           {#if result.item.group !== results[index - 1]?.item.group}
-            <div class="group" role="presentation">{t(groupNames[result.item.group])}</div>
+            <div class="group xs" role="presentation">{t(groupNames[result.item.group])}</div>
           {/if}
           <!-- svelte-ignore a11y_click_events_have_key_events (the field above takes the keys) -->
           <div
@@ -188,16 +189,16 @@ const groupNames = {
             {#if result.item.color}<span class="color" style:background="var(--mark-{result.item.color})"></span>{/if}
             <Icon name={result.item.icon} size={16} />
             {#if result.item.mono}
-              <span class="key"><KeyName shown={result.item.label} above={keyAt(index - 1)} below={keyAt(index + 1)} /></span>
+              <span class="key grow"><KeyName shown={result.item.label} above={keyAt(index - 1)} below={keyAt(index + 1)} /></span>
             {:else}
-              <span class="label ell">
+              <span class="ell min-w-0">
                 {#each parts(result) as { from, to, marked }, i (i)}{#if marked}<mark
                       >{result.item.label.slice(from, to)}</mark
                     >{:else}{result.item.label.slice(from, to)}{/if}{/each}
               </span>
             {/if}
             {#if result.item.groupName}<span class="group-name ell">{displayText(result.item.groupName)}</span>{/if}
-            <span class="detail">
+            <span class="detail ell">
               {result.item.detail}
             </span>
             {#if result.item.kbd}<kbd class="kbd" class:character={typesCharacter(result.item.kbd)}>{result.item.kbd}</kbd>{/if}
@@ -209,10 +210,10 @@ const groupNames = {
           <p class="nothing t-danger" role="alert">{t('palette.keysFailed', { error: localize(keys.call.error.message) })}</p>
         {/if}
       </div>
-      <footer>
+      <footer class="hstack">
         <span><kbd class="kbd">↑</kbd> <kbd class="kbd">↓</kbd> {t('palette.choose')}</span>
         <span><kbd class="kbd">Enter</kbd> {t('palette.run')}</span>
-        <span class="end"><kbd class="kbd">/</kbd> {t('palette.keys')}</span>
+        <span class="ml-auto"><kbd class="kbd">/</kbd> {t('palette.keys')}</span>
         <span><kbd class="kbd">@</kbd> {t('palette.clusters')}</span>
         <span><kbd class="kbd">&gt;</kbd> {t('palette.actions')}</span>
       </footer>
@@ -237,8 +238,6 @@ const groupNames = {
     background: var(--scrim);
   }
   .box {
-    display: flex;
-    flex-direction: column;
     max-height: min(560px, 70vh);
   }
   .query {
@@ -249,8 +248,6 @@ const groupNames = {
     color: var(--fg-3);
   }
   input {
-    flex: 1;
-    min-width: 0;
     height: 100%;
     border: 0;
     outline: none;
@@ -263,8 +260,6 @@ const groupNames = {
   }
   .group {
     padding: var(--s-2) var(--s-4) 2px;
-    font-size: var(--text-xs);
-    line-height: var(--lh-xs);
     color: var(--fg-3);
   }
   .item {
@@ -282,9 +277,6 @@ const groupNames = {
   .item.on :global(svg) {
     color: var(--accent);
   }
-  .label {
-    min-width: 0;
-  }
   .color {
     position: absolute;
     inset: 8px auto 8px 6px;
@@ -296,10 +288,6 @@ const groupNames = {
     font-size: var(--text-sm);
     color: var(--fg-3);
   }
-  .key {
-    flex: 1;
-    min-width: 0;
-  }
   .key + .detail {
     display: none;
   }
@@ -307,11 +295,8 @@ const groupNames = {
     margin-left: auto;
     padding-left: var(--s-4);
     flex: 0 9 auto;
-    overflow: hidden;
-    text-overflow: ellipsis;
     font-size: var(--text-sm);
     color: var(--fg-3);
-    white-space: nowrap;
   }
   mark {
     background: none;
@@ -327,8 +312,6 @@ const groupNames = {
     color: var(--fg-2);
   }
   footer {
-    display: flex;
-    align-items: center;
     gap: var(--s-4);
     flex: none;
     height: 34px;
@@ -337,8 +320,5 @@ const groupNames = {
     background: var(--bg-1);
     font-size: var(--text-xs);
     color: var(--fg-3);
-  }
-  .end {
-    margin-left: auto;
   }
 </style>

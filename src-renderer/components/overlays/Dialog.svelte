@@ -136,13 +136,13 @@ function onmousedown(event: MouseEvent): void {
   {#if open}
     <header>
       <div class="top">
-        <h2 id="{id}-title">{title}</h2>
-        {#if subject}<div class="subject hstack" id="{id}-subject">{@render subject()}</div>{/if}
+        <h2 class="strong lg text-break" id="{id}-title">{title}</h2>
+        {#if subject}<div class="hstack min-w-0 gap-1" id="{id}-subject">{@render subject()}</div>{/if}
       </div>
       {#if intro}<p id="{id}-intro">{intro}</p>{/if}
     </header>
-    <div class="body">{@render children()}</div>
-    {#if footer}<footer>{@render footer()}</footer>{/if}
+    <div class="body flex-column">{@render children()}</div>
+    {#if footer}<footer class="hstack">{@render footer()}</footer>{/if}
   {/if}
 </dialog>
 
@@ -178,16 +178,6 @@ function onmousedown(event: MouseEvent): void {
     justify-content: space-between;
     gap: var(--s-4);
   }
-  .subject {
-    gap: var(--s-1);
-    min-width: 0;
-  }
-  h2 {
-    font-size: var(--text-lg);
-    line-height: var(--lh-lg);
-    font-weight: var(--weight-strong);
-    overflow-wrap: anywhere;
-  }
   header p {
     margin-top: 2px;
     color: var(--fg-2);
@@ -195,8 +185,6 @@ function onmousedown(event: MouseEvent): void {
   /* Contains the absolutely positioned screen-reader text within the scrolling area. */
   .body {
     position: relative;
-    display: flex;
-    flex-direction: column;
     gap: var(--s-4);
     min-height: 0;
     overflow: auto;
@@ -210,10 +198,7 @@ function onmousedown(event: MouseEvent): void {
     border-radius: var(--r-1);
   }
   footer {
-    display: flex;
-    align-items: center;
     justify-content: flex-end;
-    gap: var(--s-2);
     flex: none;
     padding: var(--s-3) var(--s-5);
     border-top: 1px solid var(--line-1);

@@ -46,6 +46,7 @@ function choose(item: MenuItem): void {
   {#each items as item (item.id)}
     {#if item.separated}<div class="rule" role="separator"></div>{/if}
     <button
+      class="hstack"
       type="button"
       role="menuitem"
       tabindex="-1"
@@ -64,9 +65,6 @@ function choose(item: MenuItem): void {
 
 <style>
   button {
-    display: flex;
-    align-items: center;
-    gap: var(--s-2);
     width: 100%;
     min-width: 168px;
     height: var(--h-control);

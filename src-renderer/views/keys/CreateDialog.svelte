@@ -126,7 +126,7 @@ function onkeydown(event: KeyboardEvent): void {
 </script>
 
 <WriteDialog places={[{ key: form.keyBytes, isPrefix: false }]} open title={w('createTitle')} locked={form.call.isRunning} testid="create-dialog" {onclose}>
-  <form bind:this={element} onsubmit={submit}>
+  <form class="flex-column gap-3" bind:this={element} onsubmit={submit}>
     <TextField
       bind:value={form.key}
       label={w('createKey')}
@@ -208,11 +208,3 @@ function onkeydown(event: KeyboardEvent): void {
     >{w('createSubmit')}</Button>
   {/snippet}
 </WriteDialog>
-
-<style>
-  form {
-    display: flex;
-    flex-direction: column;
-    gap: var(--s-3);
-  }
-</style>

@@ -85,7 +85,7 @@ function choose(next: string): void {
 }
 </script>
 
-<div class="lease">
+<div class="lease vstack gap-3">
   <Select
     value={isTyped ? TYPED : value}
     {label}
@@ -108,10 +108,3 @@ function choose(next: string): void {
     />
   {/if}
 </div>
-
-<style>
-  .lease {
-    display: grid;
-    gap: var(--s-3);
-  }
-</style>

@@ -271,13 +271,13 @@ const commands: RowCommands = {
   <ListHeads {isTree} countsChildren={model.readsLevels} {columns} order={results.order} onsort={(order) => void browser.sort(order)} />
 {/snippet}
 
-<div class="browser" hidden={model.panel !== 'list'}>
+<div class="fill-column grow" hidden={model.panel !== 'list'}>
   <ListToolbar bind:this={toolbar} {model} onenter={moveToList} onleave={focus} />
   {#if model.access.readable.length > 0}
     <ReadableBar {model} />
   {/if}
-  <div bind:clientWidth={widths.splitPx} class="split" role="presentation" class:beside={isOpen} style:--share="{share * 100}%" onclickcapture={finishDoubleClick}>
-    <section bind:this={root} bind:clientWidth={widths.listPx} class="pane" class:selecting={selection.count > 0} style:--key-columns={template} aria-label={w('listLabel')}>
+  <div bind:clientWidth={widths.splitPx} class="split fill-height" role="presentation" class:beside={isOpen} style:--share="{share * 100}%" onclickcapture={finishDoubleClick}>
+    <section bind:this={root} bind:clientWidth={widths.listPx} class="pane fill-column grow" class:selecting={selection.count > 0} style:--key-columns={template} aria-label={w('listLabel')}>
       {#if pages.problem !== null && pages.loaded && !isCompacted}
         {@const error = errorText(pages.problem)}
         <ReadFailure
@@ -308,7 +308,7 @@ const commands: RowCommands = {
       {#if selection.count > 0}<SelectionBar {model} {cluster} {menus} {refusal} />{/if}
     </section>
     <!-- It stays mounted, because it restores unsaved edits. -->
-    <div class="detail" hidden={!isOpen} aria-busy={browser.opened.next !== null}>{@render children()}</div>
+    <div class="detail fill-height" hidden={!isOpen} aria-busy={browser.opened.next !== null}>{@render children()}</div>
     {#if isOpen}
       <Divider
         {share}
@@ -330,14 +330,6 @@ const commands: RowCommands = {
 />
 
 <style>
-  .browser,
-  .pane {
-    display: flex;
-    flex-direction: column;
-    flex: 1;
-    min-width: 0;
-    min-height: 0;
-  }
   .pane {
     /* The checkboxes are in the gutter. */
     --gutter: 24px;
@@ -348,8 +340,6 @@ const commands: RowCommands = {
     position: relative;
     display: grid;
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
   }
   /* While the previous key is still shown, this keeps the pointer from its buttons. Unlike `inert`, it restyles nothing. */
   .detail::after {

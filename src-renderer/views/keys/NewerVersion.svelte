@@ -45,7 +45,7 @@ onMount(() => {
     {w(newest === null ? 'deletedMeanwhile' : 'writtenMeanwhile')}
   </Notice>
   {#if after !== null}
-    <div class="diff">
+    <div class="diff framed">
       <ValueDiff {client} {before} {after} label={w('writtenMeanwhile')} hasCounts={false} isLive testid="newer-diff" />
     </div>
   {/if}
@@ -66,7 +66,5 @@ onMount(() => {
     display: flex;
     flex: none;
     height: min(180px, 22vh);
-    border: 1px solid var(--line-1);
-    border-radius: var(--r-1);
   }
 </style>

@@ -80,7 +80,7 @@ const title = $derived.by(() => {
 </script>
 
 {#if (title !== '' || isSensitive) && !(locked !== null && isDecoded)}
-  <div class="facts sm" data-testid="value-decoded">
+  <div class="facts sm hstack" data-testid="value-decoded">
     <span class="dim ell" {title} translate={decoded?.encryption === null ? 'no' : undefined}>{title}</span>
     {#if isDecoded && decoded?.hasManagedFields}
       <Button
@@ -127,7 +127,7 @@ const title = $derived.by(() => {
 {#if stored === null}
   <Skeleton rows={6} columns={['60%']} />
 {:else if text !== null && decoded !== null}
-  <div class="value" data-mode={kind} data-testid="value-pane">
+  <div class="value fill-column grow" data-mode={kind} data-testid="value-pane">
     <CodeEditor
       {subject}
       text={text.replace(/\n$/, '')}
@@ -160,8 +160,6 @@ const title = $derived.by(() => {
 
 <style>
   .facts {
-    display: flex;
-    align-items: center;
     gap: var(--s-1);
     flex: none;
     flex-wrap: wrap;
@@ -173,12 +171,5 @@ const title = $derived.by(() => {
   .facts .ell {
     flex: 1 1 auto;
     min-width: 0;
-  }
-  .value {
-    display: flex;
-    flex-direction: column;
-    flex: 1;
-    min-width: 0;
-    min-height: 0;
   }
 </style>

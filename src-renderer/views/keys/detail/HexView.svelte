@@ -41,13 +41,13 @@ function onkeydowncapture(event: KeyboardEvent): void {
 }
 </script>
 
-<div class="value mono" role="presentation" data-mode="hex" {onkeydowncapture} onpaste={ontype}>
+<div class="value mono fill-column grow" role="presentation" data-mode="hex" {onkeydowncapture} onpaste={ontype}>
   {#key start}
     <VirtualList count={hexRowCount(value.length)} {label} rowPx={ROW_PX} kind="listbox" selected={matchRow} scroll={start} {testid}>
       {#snippet row(index)}
         {@const line = hexRow(value, index)}
         <div class="hex">
-          <span class="n">{line.offset}</span><span>{line.hex}</span><span class="ascii">{line.ascii}</span>
+          <span class="n">{line.offset}</span><span>{line.hex}</span><span class="ascii dim">{line.ascii}</span>
         </div>
       {/snippet}
     </VirtualList>
@@ -56,11 +56,6 @@ function onkeydowncapture(event: KeyboardEvent): void {
 
 <style>
   .value {
-    display: flex;
-    flex-direction: column;
-    flex: 1;
-    min-width: 0;
-    min-height: 0;
     padding: var(--s-2) 0;
   }
   .value :global(.list) {
@@ -79,8 +74,5 @@ function onkeydowncapture(event: KeyboardEvent): void {
   .n {
     color: var(--fg-3);
     user-select: none;
-  }
-  .ascii {
-    color: var(--fg-2);
   }
 </style>

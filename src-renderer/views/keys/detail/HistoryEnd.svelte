@@ -19,7 +19,7 @@ const w = useMessages(keyDetailMessages);
 const { entries, end } = $derived(history);
 </script>
 
-<div class="end sm dim" role="status" data-testid="history-end" data-end={end}>
+<div class="end sm dim hstack" role="status" data-testid="history-end" data-end={end}>
   {#if isExpensive(history.error)}
     <span class="t-warn" data-testid="replay-prompt">{errorText(history.error)}</span>
     <Button size="sm" testid="replay-confirm" onclick={() => void history.searchAnyway()}>{t('common.replayAnyway')}</Button>
@@ -53,10 +53,7 @@ const { entries, end } = $derived(history);
 
 <style>
   .end {
-    display: flex;
-    align-items: center;
     flex-wrap: wrap;
-    gap: var(--s-2);
     flex: none;
     min-height: 36px;
     padding: 6px var(--s-3) 6px var(--gutter);

@@ -166,15 +166,15 @@ function onkey(event: KeyboardEvent): void {
 </script>
 
 {#if entries.length >= MIN_FILTERED_VERSIONS}
-  <div class="filter">
+  <div class="filter hstack">
     <SearchField bind:value={filterText} label={w('historyFilter')} placeholder={w('historyFilter')} width="min(45%, 280px)" testid="versions-filter" onkeydown={onFilterKey} />
     {#if search}
       <span class="dim" data-testid="versions-matching">{w('historyMatching', { n: listed.length, searched: search.searched, total: entries.length })}</span>
     {/if}
   </div>
 {/if}
-<div class="history" style:--rows-height="{Math.max(2, entries.length) * app.rowPx}px" data-testid="key-history">
-  <div class="versions" class:narrow={isNarrow} style:--revision-width="max(3rem, {revisionCells}ch)" bind:clientWidth={listPx}>
+<div class="history fill-height" style:--rows-height="{Math.max(2, entries.length) * app.rowPx}px" data-testid="key-history">
+  <div class="versions fill-column" class:narrow={isNarrow} style:--revision-width="max(3rem, {revisionCells}ch)" bind:clientWidth={listPx}>
     {#if entries.length === 0 && history.loading}
       <Skeleton rows={6} columns={['72px', '32px', '60px']} />
     {:else}
@@ -248,7 +248,7 @@ function onkey(event: KeyboardEvent): void {
       <HistoryEnd {history} onsearch={searchBefore} />
     {/if}
   </div>
-  <div class="difference">
+  <div class="difference fill-column">
     <VersionDiff {history} {client} {clusterId} />
   </div>
 </div>
@@ -289,15 +289,6 @@ function onkey(event: KeyboardEvent): void {
   .history {
     display: grid;
     grid-template-columns: 560px minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
-  }
-  .versions,
-  .difference {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
   }
   .versions {
     container: versions / inline-size;
@@ -374,8 +365,6 @@ function onkey(event: KeyboardEvent): void {
     text-overflow: ellipsis;
   }
   .filter {
-    display: flex;
-    align-items: center;
     gap: var(--s-3);
     flex: none;
     padding: var(--s-1) var(--gutter);

@@ -358,7 +358,7 @@ function choose(next: ViewKind | 'auto'): void {
   {/if}
 {/snippet}
 
-<section class="pane" aria-label={text === '' ? viewMessages('detailLabel') : text} data-testid="key-pane">
+<section class="pane fill-column" aria-label={text === '' ? viewMessages('detailLabel') : text} data-testid="key-pane">
   {#if key !== null}
     <KeyHeader
       {text}
@@ -398,7 +398,7 @@ function choose(next: ViewKind | 'auto'): void {
         end={viewer}
       />
     {/if}
-    <div class="panel" id="key-tabpanel" role={detail === null ? undefined : 'tabpanel'} {@attach showEdit}>
+    <div class="panel fill-column" id="key-tabpanel" role={detail === null ? undefined : 'tabpanel'} {@attach showEdit}>
       <ChangeHighlight changes={opened.changes} testid="key-changed" />
       {#if tab === 'history'}
         {#key `${text} ${historyRevision}`}
@@ -511,13 +511,6 @@ function choose(next: ViewKind | 'auto'): void {
 />
 
 <style>
-  .pane,
-  .panel {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
-  }
   .pane {
     container: key / inline-size;
   }

@@ -104,8 +104,8 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
     </EmptyState>
   {:else}
     {#if shown.facts.length > 0}
-      <p class="facts sm dim" data-testid="value-facts">
-        <span class="ell" class:t-warn={shown.facts.some((fact) => fact.kind === 'invalidJson')}>{shown.facts.map(factText).join(' · ')}</span>
+      <p class="facts sm dim hstack" data-testid="value-facts">
+        <span class="ell grow" class:t-warn={shown.facts.some((fact) => fact.kind === 'invalidJson')}>{shown.facts.map(factText).join(' · ')}</span>
         {#if shown.kind === 'text' && shown.facts[0]?.kind !== 'unescaped'}
           <CopyButton text={shown.escaped ?? shown.text} label={viewMessages('copyValue')} />
         {/if}
@@ -139,9 +139,9 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
   </EmptyState>
 {/snippet}
 
-<div class="value" data-mode={viewer} data-testid="value-pane">
+<div class="value fill-column grow" data-mode={viewer} data-testid="value-pane">
   <svelte:boundary failed={failure} onerror={(_, reset) => (retry = reset)}>
-    {#if value.length === 0}<p class="facts sm dim">{viewMessages('emptyValue')}</p>{/if}
+    {#if value.length === 0}<p class="facts sm dim hstack">{viewMessages('emptyValue')}</p>{/if}
     {#if rendered.value}
       {@render body(rendered.value)}
     {:else if rendered.error !== undefined}
@@ -153,24 +153,11 @@ function problemText(problem: Extract<Shown, { kind: 'problem' }>): string {
 </div>
 
 <style>
-  .value {
-    display: flex;
-    flex-direction: column;
-    flex: 1;
-    min-width: 0;
-    min-height: 0;
-  }
   .facts {
-    display: flex;
-    align-items: center;
     gap: var(--s-1);
     flex: none;
     min-height: 28px;
     padding: 0 var(--s-3) 0 var(--gutter);
     border-bottom: 1px solid var(--line-1);
-  }
-  .facts .ell {
-    flex: 1;
-    min-width: 0;
   }
 </style>

@@ -48,8 +48,8 @@ const comparedText = $derived.by(() => {
 {:else if comparison.kind === 'failed'}
   <EmptyState title={w('diffFailed', { error: errorText(comparison.error) })} />
 {:else if comparison.kind === 'ready'}
-  <div class="bar-line">
-    <span class="dim ell" role="status" data-testid="history-compared">
+  <div class="bar-line hstack">
+    <span class="dim ell grow" role="status" data-testid="history-compared">
       {comparedText}
     </span>
     {#if !comparison.sides.some((side) => side.isCredential)}
@@ -76,18 +76,12 @@ const comparedText = $derived.by(() => {
     border-bottom: 1px solid var(--line-1);
   }
   .bar-line {
-    display: flex;
-    align-items: center;
     gap: var(--s-3);
     flex: none;
     min-height: 28px;
     padding: 1px var(--s-3) 1px var(--edge);
     border-bottom: 1px solid var(--line-1);
     font-size: var(--text-sm);
-  }
-  .bar-line .ell {
-    flex: 1;
-    min-width: 0;
   }
   .t-put {
     color: var(--put);

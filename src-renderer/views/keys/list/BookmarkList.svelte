@@ -23,8 +23,8 @@ const w = useMessages(keysListMessages);
   <ul data-testid={testid}>
     {#each keys as shown (shown)}
       {@const isStarred = bookmarks.isStarred(shown, list)}
-      <li class:starred={isStarred}>
-        <button type="button" class="key sm" title={shown} onclick={() => (list === 'folders' ? onlist(shown) : onopen(typedBytes(shown)))}>
+      <li class="flex items-center" class:starred={isStarred}>
+        <button type="button" class="key sm grow" title={shown} onclick={() => (list === 'folders' ? onlist(shown) : onopen(typedBytes(shown)))}>
           <KeyName {shown} />
         </button>
         <IconButton
@@ -60,17 +60,11 @@ const w = useMessages(keysListMessages);
     padding: var(--s-1) var(--s-2);
     white-space: normal;
   }
-  li {
-    display: flex;
-    align-items: center;
-  }
   .starred :global(svg) {
     color: var(--warn);
     fill: currentColor;
   }
   .key {
-    flex: 1;
-    min-width: 0;
     height: var(--h-control);
     padding: 0 var(--s-2);
     border: 0;

@@ -48,7 +48,7 @@ const item = $derived(live.current(row));
       onchange={onmark}
     />
   </span>
-  <span role="gridcell" class="key" class:grouped={name.prefix !== undefined} title={name.shown}>
+  <span role="gridcell" class="key hstack" class:grouped={name.prefix !== undefined} title={name.shown}>
     <KeyName {...name} />
     <RowBadges {model} {row} />
   </span>
@@ -63,8 +63,6 @@ const item = $derived(live.current(row));
 
 <style>
   .key {
-    display: flex;
-    align-items: center;
     gap: 6px;
   }
   .grouped {

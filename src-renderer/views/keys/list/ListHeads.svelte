@@ -38,7 +38,7 @@ function sortBy(by: KeyOrder['by']): void {
   />
 {/snippet}
 
-<div class="heads" role="row">
+<div class="heads list-heads" role="row">
   <ColumnHead label={viewMessages('colKey')} onsort={order === null ? undefined : () => onsort(null)} />
   {#if columns.value}<ColumnHead label={viewMessages('valueLabel')} />{/if}
   {#if isTree}<ColumnHead label={countsChildren ? storeMessages('children') : w('colKeys')} numeric />{/if}
@@ -53,8 +53,6 @@ function sortBy(by: KeyOrder['by']): void {
     grid-template-columns: var(--key-columns);
     align-items: center;
     column-gap: var(--s-3);
-    height: 26px;
     padding: 0 var(--s-5) 0 var(--gutter);
-    border-bottom: 1px solid var(--line-1);
   }
 </style>

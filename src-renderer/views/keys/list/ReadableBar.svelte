@@ -16,7 +16,7 @@ function show(name: string, isKey: boolean): void {
 }
 </script>
 
-<div class="places" data-testid="keys-readable">
+<div class="places hstack" data-testid="keys-readable">
   <span class="sm faint">{t('common.readable')}</span>
   {#each access.readable as { key, isPrefix, rangeEnd }, index (index)}
     {@const name = listedText({ prefix: key, rangeEnd })}
@@ -31,9 +31,7 @@ function show(name: string, isKey: boolean): void {
 
 <style>
   .places {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: var(--s-1);
     flex: none;
     max-height: 90px;

@@ -233,7 +233,7 @@ const outage = useOutage();
             />
           {/if}
         </span>
-        <span role="gridcell" class="name" style:padding-left="{item.parent.depth * TREE_INDENT_PX}px">
+        <span role="gridcell" class="name hstack" style:padding-left="{item.parent.depth * TREE_INDENT_PX}px">
           {#if item.kind === 'folder'}
             <span class="twist"
               ><Icon name={item.folder.isOpen ? 'down' : 'right'} size={14} /></span
@@ -277,8 +277,6 @@ const outage = useOutage();
 
 <style>
   .name {
-    display: flex;
-    align-items: center;
     gap: 6px;
   }
   .twist {

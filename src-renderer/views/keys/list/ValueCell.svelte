@@ -47,7 +47,7 @@ const excerpt = $derived(unsaved === null ? found : unsaved.change);
 >
   {#if excerpt !== null && !app.hidesValues && preview !== null && preview.kind !== 'masked'}
     {@const { before, match, after } = excerptOf(excerpt)}
-    <span class="excerpt"
+    <span class="excerpt flex"
       ><span class="ell before"><bdi dir="ltr">{before}</bdi></span><mark class="ell">{match}</mark><span
         class="ell after">{after}</span
       ></span
@@ -61,9 +61,6 @@ const excerpt = $derived(unsaved === null ? found : unsaved.change);
   .previous {
     visibility: hidden;
     transition: visibility 0s 2s;
-  }
-  .excerpt {
-    display: flex;
   }
   .excerpt > * {
     white-space: pre;

@@ -241,17 +241,11 @@ function onkeydowncapture(event: KeyboardEvent): void {
 </script>
 
 <!-- svelte-ignore a11y_no_static_element_interactions (the nested editor handles the keyboard) -->
-<div class="code" data-text-editor bind:this={host} bind:clientHeight={heightPx} {onkeydown} {onkeydowncapture} onfocusout={() => queueMicrotask(() => view?.endTyping())} data-ready={view !== null}></div>
-{#if failed}<p class="failed t-danger" role="alert">{w('editorFailed')}</p>{/if}
+<div class="code grow fill-height" data-text-editor bind:this={host} bind:clientHeight={heightPx} {onkeydown} {onkeydowncapture} onfocusout={() => queueMicrotask(() => view?.endTyping())} data-ready={view !== null}></div>
+{#if failed}<p class="t-danger inset-3" role="alert">{w('editorFailed')}</p>{/if}
 
 <style>
   .code {
-    flex: 1;
-    min-width: 0;
-    min-height: 0;
     overflow: hidden;
-  }
-  .failed {
-    padding: var(--s-3) var(--gutter);
   }
 </style>

@@ -28,25 +28,17 @@ $effect(() => {
 });
 </script>
 
-<div class="head sm">
+<div class="head sm hstack">
   <h3 bind:this={heading} class="med"><span role="alert">{text}</span></h3>
-  <div class="buttons">{@render children()}</div>
+  <div class="buttons flex flex-wrap gap-1 ml-auto">{@render children()}</div>
 </div>
 
 <style>
   .head {
-    display: flex;
     flex: none;
     flex-wrap: wrap;
-    align-items: center;
     gap: var(--s-1) var(--s-2);
     padding: 6px var(--gutter);
     background: var(--warn-soft);
-  }
-  .buttons {
-    display: flex;
-    flex-wrap: wrap;
-    gap: var(--s-1);
-    margin-left: auto;
   }
 </style>

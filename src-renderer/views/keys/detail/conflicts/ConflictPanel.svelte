@@ -25,13 +25,13 @@ const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
 </script>
 
 {#snippet side(title: string, value: Uint8Array, testid: string)}
-  <section data-testid={testid}>
+  <section class="fill-column" data-testid={testid}>
     <h4>{title}</h4>
     <ValuePane {value} kind={inspectContent(value).best} wrap />
   </section>
 {/snippet}
 
-<div class="conflict" data-testid="key-conflict">
+<div class="flex-column fill-height" data-testid="key-conflict">
   <ConflictHead
     {draft}
     text={theirs === null
@@ -45,7 +45,7 @@ const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
     <!-- It comes last, where a double click on the button that opened this pane ends. -->
     <Button size="sm" variant="quiet" testid="merge-keep" onclick={oncancel}>{viewMessages('keepEditing')}</Button>
   </ConflictHead>
-  <div class="sides" class:one={theirs === null}>
+  <div class="sides fill-height" class:one={theirs === null}>
     {#if theirs !== null}
       {@render side(viewMessages('theirs', { revision: theirs.modRevision }), theirs.value, 'conflict-theirs')}
     {/if}
@@ -54,26 +54,12 @@ const mine = $derived(draft.bytes.ok ? draft.bytes.bytes : new Uint8Array());
 </div>
 
 <style>
-  .conflict {
-    display: flex;
-    flex-direction: column;
-    flex: 1;
-    min-height: 0;
-  }
   .sides {
     display: grid;
     grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
-    flex: 1;
-    min-height: 0;
   }
   .sides.one {
     grid-template-columns: minmax(0, 1fr);
-  }
-  section {
-    display: flex;
-    flex-direction: column;
-    min-width: 0;
-    min-height: 0;
   }
   section + section {
     border-left: 1px solid var(--line-1);

@@ -117,7 +117,7 @@ function choose(index: number, choice: Choice): void {
     <!-- It comes last, where a double click on the button that opened this pane ends. -->
     <Button size="sm" variant="quiet" testid="merge-keep" onclick={oncancel}>{viewMessages('keepEditing')}</Button>
   </ConflictHead>
-  <div class="section">
+  <div class="section hstack">
     <h4>{w('mergeChunks')}</h4>
     <span class={model.open > 0 || isDoubtful ? 't-warn med' : 'dim'} role="status" data-testid="merge-verdict">
       {verdict}
@@ -141,7 +141,7 @@ function choose(index: number, choice: Choice): void {
         aria-label={title(decision, index)}
         onfocusin={showBlock}
       >
-        <header>
+        <header class="hstack">
           <span class={chunk.kind === 'conflict' && choice === null ? 't-warn med' : 'med'}>
             {title(decision, index)}
           </span>
@@ -167,12 +167,12 @@ function choose(index: number, choice: Choice): void {
       </section>
     {/each}
     {#if model.decisions.length > MAX_BLOCKS}
-      <p class="cut dim sm">
+      <p class="dim sm inset-2">
         {w('mergeMore', { shown: MAX_BLOCKS, count: model.decisions.length })}
       </p>
     {/if}
   </div>
-  <div class="section result-head">
+  <div class="section result-head hstack">
     <h4 class="grow">{w('mergeResult')}</h4>
     <Button
       size="sm"
@@ -199,7 +199,7 @@ function choose(index: number, choice: Choice): void {
     />
   </div>
   {#if checked.found !== null}
-    <p class="cut med t-warn" role="status" data-testid="merge-issue">
+    <p class="med t-warn inset-2" role="status" data-testid="merge-issue">
       {w('issueLine', { language: kindLabel(w, draft.checkedAs), line: checked.found.line, message: checked.found.message })}
     </p>
   {/if}
@@ -215,8 +215,6 @@ function choose(index: number, choice: Choice): void {
     overflow-y: auto;
   }
   .section {
-    display: flex;
-    align-items: center;
     gap: var(--s-3);
     flex: none;
     height: 36px;
@@ -260,9 +258,7 @@ function choose(index: number, choice: Choice): void {
     top: 0;
     background: var(--bg-0);
     box-shadow: inherit;
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: 0 var(--s-2);
     padding: var(--s-2) var(--gutter) var(--s-1);
     font-size: var(--text-sm);
@@ -297,9 +293,6 @@ function choose(index: number, choice: Choice): void {
   }
   .lines .none {
     font-family: var(--font-ui);
-  }
-  .cut {
-    padding: var(--s-2) var(--gutter);
   }
   .result {
     display: flex;

@@ -102,7 +102,7 @@ function editAsText(ending: DraftLineEnding): void {
   <p class="under sm dim" role="status" data-testid="draft-encoding">{viewMessages('otherEncoding')}</p>
 {/if}
 {#if draft.hasMixedLines}
-  <div class="under mixed sm dim" data-testid="draft-mixed">
+  <div class="under mixed sm dim hstack" data-testid="draft-mixed">
     <p role="status">{viewMessages('mixedLines')}</p>
     {#each ['lf', 'crlf'] as const as ending (ending)}
       <Button size="sm" testid="draft-text-{ending}" onclick={() => editAsText(ending)}>
@@ -150,9 +150,7 @@ function editAsText(ending: DraftLineEnding): void {
     overflow-wrap: anywhere;
   }
   .mixed {
-    display: flex;
     flex-wrap: wrap;
-    align-items: center;
     gap: var(--s-1) var(--s-2);
     max-height: none;
   }

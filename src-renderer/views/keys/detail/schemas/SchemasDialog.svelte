@@ -75,6 +75,7 @@ async function save(): Promise<void> {
   {onclose}
 >
   <section
+    class="vstack"
     aria-label={w('files')}
     ondragover={acceptFiles}
     ondrop={(event) => {
@@ -82,18 +83,18 @@ async function save(): Promise<void> {
       void add(event.dataTransfer?.files);
     }}
   >
-    <div class="head">
+    <div class="flex justify-between items-center">
       <h3>{w('files')}</h3>
       <span data-autofocus>
         <Button size="sm" icon="upload" onclick={() => chooser?.click()}>{w('addFiles')}</Button>
       </span>
     </div>
     {#if form.files.length === 0}
-      <p class="drop sm dim">{w('filesHint')}</p>
+      <p class="drop sm dim framed">{w('filesHint')}</p>
     {:else}
-      <ul>
+      <ul class="framed">
         {#each form.files as { name, content } (name)}
-          <li data-testid="schema-file">
+          <li class="vstack items-center" data-testid="schema-file">
             <span class="mono ell" title={name}>{name}</span>
             <span class="sm faint">{formatBytes(content.length)}</span>
             <IconButton icon="close" size="sm" label={w('removeFile', { name })} onclick={() => void form.remove(name)} />
@@ -117,8 +118,8 @@ async function save(): Promise<void> {
   {:else}
     <CallError call={form.saving} testid="schema-problem" />
   {/if}
-  <section aria-label={w('prefixes')}>
-    <div class="head">
+  <section class="vstack" aria-label={w('prefixes')}>
+    <div class="flex justify-between items-center">
       <h3>{w('prefixes')}</h3>
       <Button
         size="sm"
@@ -130,7 +131,7 @@ async function save(): Promise<void> {
     </div>
     {#each form.rows as row, index (row)}
       {@const isListed = options.some(({ value }) => value === row.type)}
-      <div class="row">
+      <div class="row vstack items-center">
         <TextField bind:value={row.prefix} label={w('prefix')} placeholder={w('everyKey')} hideLabel mono testid="schema-prefix" />
         <Select
           bind:value={row.type}
@@ -157,24 +158,10 @@ async function save(): Promise<void> {
 </Dialog>
 
 <style>
-  section {
-    display: grid;
-    gap: var(--s-2);
-  }
-  .head {
-    display: flex;
-    align-items: center;
-    justify-content: space-between;
-  }
   h3 {
     margin: 0;
     font-size: var(--text-sm);
     font-weight: var(--weight-strong);
-  }
-  .drop,
-  ul {
-    border: 1px solid var(--line-1);
-    border-radius: var(--r-1);
   }
   .drop {
     padding: var(--s-5) var(--s-3);
@@ -184,12 +171,6 @@ async function save(): Promise<void> {
   ul {
     max-height: 176px;
     overflow: auto;
-  }
-  li,
-  .row {
-    display: grid;
-    align-items: center;
-    gap: var(--s-2);
   }
   li {
     grid-template-columns: minmax(0, 1fr) auto auto;

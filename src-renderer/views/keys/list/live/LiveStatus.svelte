@@ -30,8 +30,8 @@ const pending = $derived(
 );
 </script>
 
-<span class="live" data-testid="keys-live" data-state={live?.state ?? 'none'}>
-  <span role="status">
+<span class="flex items-center flex-none gap-1" data-testid="keys-live" data-state={live?.state ?? 'none'}>
+  <span class="flex items-center" role="status">
     {#if warning !== null}
       <Badge tone={live === null ? 'plain' : 'warn'} title={warning} testid="keys-outdated">
         {w(live === null ? 'notLive' : 'outdated')}
@@ -45,14 +45,3 @@ const pending = $derived(
     </Button>
   {/if}
 </span>
-
-<style>
-  span {
-    display: flex;
-    align-items: center;
-  }
-  .live {
-    flex: none;
-    gap: var(--s-1);
-  }
-</style>

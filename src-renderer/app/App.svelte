@@ -9,7 +9,8 @@ import type { AppCommand } from '#contract/app/app.ts';
 import { APP_SHORTCUTS } from '#contract/app/shared.ts';
 import { setAccess } from '#lib/access.svelte.ts';
 import { clusterLabel } from '#lib/cluster-label.ts';
-import { registerAll, setAppContext } from '#lib/context.ts';
+import { useShortcuts } from '#lib/commands.ts';
+import { setAppContext } from '#lib/context.ts';
 import { acceptFiles, refuseFiles } from '#lib/file-drop.ts';
 import { leaveToInputMethod, type Shortcut } from '#lib/keyboard.ts';
 import { keystrokeOf } from '#lib/keystroke.ts';
@@ -131,64 +132,54 @@ $effect(() => {
   return () => task.cancel();
 });
 
-$effect(() => {
-  const sections = numberedSections(cluster);
-  const group = () => app.i18n.t('shortcuts.groupApp');
-  return registerAll(app.shortcuts, [
-    {
-      keys: APP_SHORTCUTS.palette,
-      label: () => app.i18n.t('shortcuts.palette'),
-      group,
-      run: () => openPalette(''),
+const group = () => app.i18n.t('shortcuts.groupApp');
+useShortcuts(group, () => [
+  {
+    keys: APP_SHORTCUTS.palette,
+    label: () => app.i18n.t('shortcuts.palette'),
+    run: () => openPalette(''),
+  },
+  {
+    keys: APP_SHORTCUTS.shortcuts,
+    label: () => app.i18n.t('shortcuts.sheet'),
+    run: () => {
+      app.dialog = app.dialog === 'shortcuts' ? null : 'shortcuts';
     },
-    {
-      keys: APP_SHORTCUTS.shortcuts,
-      label: () => app.i18n.t('shortcuts.sheet'),
-      group,
-      run: () => {
-        app.dialog = app.dialog === 'shortcuts' ? null : 'shortcuts';
-      },
+  },
+  {
+    keys: APP_SHORTCUTS.settings,
+    label: () => app.i18n.t('shortcuts.settings'),
+    run: () => {
+      app.dialog = 'settings';
     },
-    {
-      keys: APP_SHORTCUTS.settings,
-      label: () => app.i18n.t('shortcuts.settings'),
-      group,
-      run: () => {
-        app.dialog = 'settings';
-      },
+  },
+  {
+    keys: APP_SHORTCUTS.find,
+    label: () => app.i18n.t('shortcuts.find'),
+    when: () => isDesktop,
+    run: () => app.find(),
+  },
+  {
+    keys: 'f6',
+    label: () => app.i18n.t('shortcuts.nextRegion'),
+    inFields: true,
+    run: () => stepRegion(document, 1),
+  },
+  {
+    keys: 'shift+f6',
+    label: () => app.i18n.t('shortcuts.previousRegion'),
+    inFields: true,
+    run: () => stepRegion(document, -1),
+  },
+  ...numberedSections(cluster).map((section, index) => ({
+    keys: `mod+${index + 1}`,
+    label: () => app.i18n.t('shortcuts.view', { view: viewLabel(app.i18n, section) }),
+    run: () => {
+      app.navigate(section);
+      enterView(document);
     },
-    {
-      keys: APP_SHORTCUTS.find,
-      label: () => app.i18n.t('shortcuts.find'),
-      group,
-      when: () => isDesktop,
-      run: () => app.find(),
-    },
-    {
-      keys: 'f6',
-      label: () => app.i18n.t('shortcuts.nextRegion'),
-      group,
-      inFields: true,
-      run: () => stepRegion(document, 1),
-    },
-    {
-      keys: 'shift+f6',
-      label: () => app.i18n.t('shortcuts.previousRegion'),
-      group,
-      inFields: true,
-      run: () => stepRegion(document, -1),
-    },
-    ...sections.map((section, index) => ({
-      keys: `mod+${index + 1}`,
-      label: () => app.i18n.t('shortcuts.view', { view: viewLabel(app.i18n, section) }),
-      group,
-      run: () => {
-        app.navigate(section);
-        enterView(document);
-      },
-    })),
-  ]);
-});
+  })),
+]);
 
 /** The shortcut for one of these dialogs also works while another of them is open. */
 const SWITCHABLE_DIALOGS = ['palette', 'shortcuts', 'settings'] as const;

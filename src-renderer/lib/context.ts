@@ -7,7 +7,7 @@ import type { SampleStatus } from '#contract/sample/sample.ts';
 import type { Messages, ParamsOf } from './i18n/catalogue.ts';
 import type { en } from './i18n/en.ts';
 import type { AppKey, I18n, MessageLookup } from './i18n/i18n.svelte.ts';
-import type { Shortcut, Shortcuts } from './keyboard.ts';
+import type { Shortcuts } from './keyboard.ts';
 import type { TextStorage } from './text-storage.ts';
 import type { Toasts } from './toasts.svelte.ts';
 
@@ -157,12 +157,4 @@ export function useMessages<C extends Readonly<Record<string, unknown>>>(
   words: Messages<C>,
 ): MessageLookup<C> {
   return getAppContext().i18n.messages(words);
-}
-
-/** Registers shortcuts and returns a function that removes them: `$effect(() => registerAll(app.shortcuts, [...]))`. */
-export function registerAll(shortcuts: Shortcuts, list: readonly Shortcut[]): () => void {
-  const disposers = list.map((shortcut) => shortcuts.register(shortcut));
-  return () => {
-    for (const dispose of disposers) dispose();
-  };
 }

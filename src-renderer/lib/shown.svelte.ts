@@ -12,7 +12,7 @@ export function useIsShown(): () => boolean {
   return getContext<(() => boolean) | undefined>(IS_SHOWN) ?? (() => true);
 }
 
-/** Like `$effect`, but cleaned up while the view is hidden. Use it for streams, polls, shortcuts and palette actions. */
+/** Like `$effect`, but cleaned up while the view is hidden. Use it for streams, polls and global listeners. */
 export function whileShown(effect: Parameters<typeof $effect>[0]): void {
   const isShown = useIsShown();
   $effect(() => (isShown() ? effect() : undefined));

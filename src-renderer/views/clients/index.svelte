@@ -9,6 +9,7 @@ import EmptyState from '#components/EmptyState.svelte';
 import Notice from '#components/Notice.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import Updating from '#components/Updating.svelte';
+import { usePalette } from '#lib/commands.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import { hasOutage } from '#lib/outage.svelte.ts';
@@ -87,9 +88,9 @@ $effect(() => {
   following.follow(client, 'clients.follow', { clusterId });
   return () => following.cancel();
 });
-$effect(() => {
-  if (artifact !== undefined) return;
-  return app.offer(() => [
+usePalette(() => {
+  if (artifact !== undefined) return [];
+  return [
     {
       id: 'clients.record',
       label: () => w(recording.isOn ? 'stop' : 'start'),
@@ -98,7 +99,7 @@ $effect(() => {
     ...menuItems()
       .filter(({ refusal }) => !refusal)
       .map(({ id, label, run }) => ({ id: `clients.${id}`, label: () => label, run })),
-  ]);
+  ];
 });
 
 const clearing = new Call();

@@ -5,7 +5,8 @@ import Segments from '#components/controls/Segments.svelte';
 import Select from '#components/controls/Select.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { useShortcuts } from '#lib/commands.ts';
+import { useMessages } from '#lib/context.ts';
 import { historyMessages } from './messages.ts';
 import type { HistoryQuery } from './query.ts';
 import { keepsPrefix, prefixToApply } from './search.ts';
@@ -22,7 +23,6 @@ interface Props {
 }
 
 const { cluster, query, text, ontype, onchoose, onlist, children }: Props = $props();
-const app = useApp();
 const w = useMessages(historyMessages);
 
 let field: HTMLInputElement | undefined = $state();
@@ -54,11 +54,8 @@ const periods = $derived.by(() => {
   return options;
 });
 
-$effect(() =>
-  registerAll(app.shortcuts, [
-    { keys: '/', label: () => w('search'), group: () => w('title'), run: focusField },
-  ]),
-);
+const group = () => w('title');
+useShortcuts(group, () => [{ keys: '/', label: () => w('search'), run: focusField }]);
 
 export function focusField(): void {
   field?.focus();

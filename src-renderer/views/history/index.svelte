@@ -12,6 +12,7 @@ import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { typedBytes } from '#lib/bytes.ts';
+import { usePalette } from '#lib/commands.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatWhen } from '#lib/format.ts';
 import type { Hidden } from '#lib/hidden.ts';
@@ -119,11 +120,9 @@ const comparable = $derived.by(() => {
 });
 const compareLabel = $derived(w(comparable === null ? 'compare' : 'comparePeriod'));
 
-$effect(() =>
-  app.offer(() => [
-    { id: 'history.compare', label: () => compareLabel, icon: 'diff', run: compare },
-  ]),
-);
+usePalette(() => [
+  { id: 'history.compare', label: () => compareLabel, icon: 'diff', run: compare },
+]);
 // A revision becomes part of an operation's row once that journal has been read, and a run can grow. The open row follows.
 $effect(() => {
   if (selected !== undefined) return;

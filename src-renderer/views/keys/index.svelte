@@ -8,7 +8,8 @@ import type { BulkScope } from '#contract/keys/bulk.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { afterFrame } from '#lib/after-frame.ts';
 import { displayBytes, displayText } from '#lib/bytes.ts';
-import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
+import { usePalette, useShortcuts } from '#lib/commands.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { acceptFiles, isSnapshotFile } from '#lib/file-drop.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
 import { useIsShown, whileShown } from '#lib/shown.svelte.ts';
@@ -164,12 +165,12 @@ const isAway = $derived(panel !== 'list' || model.past !== null);
 const back = {
   keys: 'escape',
   label: () => (panel === 'list' ? pastMessages('back') : txnMessages('close')),
-  group: () => w('title'),
   inFields: true,
   when: () => isAway,
   run: returnToList,
 };
-whileShown(() => registerAll(app.shortcuts, [...shortcuts, back]));
+const group = () => w('title');
+useShortcuts(group, () => [...shortcuts, back]);
 const offered = $derived(
   palette.filter(({ id }) => {
     if (id === 'keys.txn') return can(cluster, 'transactions');
@@ -178,7 +179,7 @@ const offered = $derived(
     return model.isWritable || !WRITE_ACTIONS.includes(id);
   }),
 );
-whileShown(() => app.offer(() => [...objectActions(app, model, menus), ...offered]));
+usePalette(() => [...objectActions(app, model, menus), ...offered]);
 
 /** Starts a visit of the view, and returns a function that ends it. */
 function activate(): () => void {

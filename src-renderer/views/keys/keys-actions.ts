@@ -1,5 +1,5 @@
+import type { UngroupedShortcut } from '#lib/commands.ts';
 import { type PaletteAction, useMessages } from '#lib/context.ts';
-import type { Shortcut } from '#lib/keyboard.ts';
 import { keysListMessages } from './list/messages.ts';
 import { keysMenuMessages } from './menus/messages.ts';
 import { keysMessages } from './messages.ts';
@@ -33,7 +33,7 @@ type ActionEntry = Pick<PaletteAction, 'label' | 'run' | 'icon' | 'keys'> & { id
 
 /** Returns the shortcuts and palette items of the view. Must be called during component initialisation. */
 export function useKeysActions(actions: KeysActions): {
-  shortcuts: Shortcut[];
+  shortcuts: UngroupedShortcut[];
   palette: PaletteAction[];
 } {
   const w = useMessages(keysMessages);
@@ -77,10 +77,9 @@ export function useKeysActions(actions: KeysActions): {
     { keys: 't', id: 'kind', icon: 'tree', label: () => listMessages('toggleKind'), run: kind },
     { keys: 'e', label: () => w('edit'), run: actions.edit },
   ];
-  const group = () => w('title');
   return {
     shortcuts: entries.flatMap(({ keys, label, run }) =>
-      keys === undefined ? [] : [{ keys, label, group, run }],
+      keys === undefined ? [] : [{ keys, label, run }],
     ),
     palette: entries.flatMap(({ keys: _, id, ...entry }) =>
       id === undefined ? [] : [{ id: `keys.${id}`, ...entry }],

@@ -19,6 +19,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { InventoryObject } from '#contract/kubernetes/inventory.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import { displayText } from '#lib/bytes.ts';
+import { usePalette } from '#lib/commands.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatBytes, formatDuration, formatInteger } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
@@ -110,17 +111,15 @@ $effect(() => {
   });
 });
 
-$effect(() =>
-  app.offer(() => [
-    {
-      id: 'kubernetes.scan',
-      label: () => w('rescan'),
-      icon: 'refresh',
-      run: () => model.scan(store),
-    },
-    { id: 'kubernetes.export', label: () => w('export'), icon: 'download', run: recover },
-  ]),
-);
+usePalette(() => [
+  {
+    id: 'kubernetes.scan',
+    label: () => w('rescan'),
+    icon: 'refresh',
+    run: () => model.scan(store),
+  },
+  { id: 'kubernetes.export', label: () => w('export'), icon: 'download', run: recover },
+]);
 
 function recover(): void {
   recovering = within ?? {};

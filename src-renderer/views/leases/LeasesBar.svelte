@@ -6,6 +6,7 @@ import Segments from '#components/controls/Segments.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { usePalette } from '#lib/commands.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { warnOfUntold } from '#lib/untold-clients.ts';
 import { filterCounts, SteadyLabels } from './filter-labels.ts';
@@ -58,14 +59,12 @@ const items = $derived(
   ),
 );
 
-$effect(() =>
-  app.offer(() =>
-    SORTS.map((column) => ({
-      id: `leases.sort.${column}`,
-      label: () => w(`sort_${column}`),
-      run: () => table.sortBy(column),
-    })),
-  ),
+usePalette(() =>
+  SORTS.map((column) => ({
+    id: `leases.sort.${column}`,
+    label: () => w(`sort_${column}`),
+    run: () => table.sortBy(column),
+  })),
 );
 
 function togglePause(): void {

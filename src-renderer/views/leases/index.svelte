@@ -6,7 +6,8 @@ import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { formatLeaseId, leaseIdReadings } from '#contract/leases/lease-id.ts';
 import { useAccess } from '#lib/access.svelte.ts';
-import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { usePalette, useShortcuts } from '#lib/commands.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { formatClock, formatTtl, joinSentences } from '#lib/format.ts';
 import { hasOutage } from '#lib/outage.svelte.ts';
 import type { ViewProps } from '#lib/view.ts';
@@ -182,25 +183,19 @@ $effect.pre(() => {
   };
 });
 
-$effect(() =>
-  registerAll(app.shortcuts, [
-    {
-      keys: '/',
-      label: () => w('searchLabel'),
-      group: () => w('title'),
-      run: () => search?.focus(),
-    },
-    { keys: 'n', label: () => w('grant'), group: () => w('title'), run: grant },
-  ]),
-);
-$effect(() =>
-  app.offer(() => [
-    ...(canWrite
-      ? [{ id: 'leases.grant', label: () => w('grant'), icon: 'plus', run: grant }]
-      : []),
-    { id: 'leases.locks', label: () => l('title'), icon: 'lock', run: () => show('locks') },
-  ]),
-);
+const group = () => w('title');
+useShortcuts(group, () => [
+  {
+    keys: '/',
+    label: () => w('searchLabel'),
+    run: () => search?.focus(),
+  },
+  { keys: 'n', label: () => w('grant'), run: grant },
+]);
+usePalette(() => [
+  ...(canWrite ? [{ id: 'leases.grant', label: () => w('grant'), icon: 'plus', run: grant }] : []),
+  { id: 'leases.locks', label: () => l('title'), icon: 'lock', run: () => show('locks') },
+]);
 
 function show(next: Tab): void {
   tab = next;

@@ -17,7 +17,8 @@ import { can } from '#contract/clusters/capabilities.ts';
 import { displayText } from '#lib/bytes.ts';
 import { copyText } from '#lib/clipboard.ts';
 import { closeWhenUnlisted } from '#lib/close-when-unlisted.svelte.ts';
-import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
+import { usePalette, useShortcuts } from '#lib/commands.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClock, formatClockMs } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
 import { keepFields, useRouteParams, useScroll } from '#lib/workspace/view-state.svelte.ts';
@@ -101,28 +102,24 @@ closeWhenUnlisted(
   () => (openId = null),
 );
 
-$effect(() =>
-  registerAll(app.shortcuts, [
-    { keys: '/', label: () => w('search'), group: () => w('title'), run: () => search?.focus() },
-    {
-      keys: 'space',
-      label: () => `${w('pause')} / ${w('follow')}`,
-      group: () => w('title'),
-      run: toggle,
-    },
-  ]),
-);
-$effect(() =>
-  app.offer(() => [
-    {
-      id: 'logs-follow',
-      label: () => (buffer.paused ? w('follow') : w('pause')),
-      icon: buffer.paused ? 'toEnd' : 'pause',
-      run: toggle,
-    },
-    { id: 'logs-clear', label: () => w('clear'), icon: 'close', run: () => buffer.clear() },
-  ]),
-);
+const group = () => w('title');
+useShortcuts(group, () => [
+  { keys: '/', label: () => w('search'), run: () => search?.focus() },
+  {
+    keys: 'space',
+    label: () => `${w('pause')} / ${w('follow')}`,
+    run: toggle,
+  },
+]);
+usePalette(() => [
+  {
+    id: 'logs-follow',
+    label: () => (buffer.paused ? w('follow') : w('pause')),
+    icon: buffer.paused ? 'toEnd' : 'pause',
+    run: toggle,
+  },
+  { id: 'logs-clear', label: () => w('clear'), icon: 'close', run: () => buffer.clear() },
+]);
 
 function toggle(): void {
   if (buffer.paused) resumeTail();

@@ -12,6 +12,7 @@ import Skeleton from '#components/Skeleton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { copyText } from '#lib/clipboard.ts';
+import { usePalette } from '#lib/commands.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClock, joinSentences } from '#lib/format.ts';
 import { poll } from '#lib/poll.ts';
@@ -177,18 +178,14 @@ function menuItems(): MenuItem[] {
   ];
 }
 
-$effect(() =>
-  app.offer(() => [
-    ...diagnosisItems().map(({ id, label, run }) => ({
-      id: `overview.${id}`,
-      label: () => label,
-      run,
-    })),
-    ...(managesNodes && overview !== null
-      ? nodeActions(overview, actions, w, cluster.readOnly)
-      : []),
-  ]),
-);
+usePalette(() => [
+  ...diagnosisItems().map(({ id, label, run }) => ({
+    id: `overview.${id}`,
+    label: () => label,
+    run,
+  })),
+  ...(managesNodes && overview !== null ? nodeActions(overview, actions, w, cluster.readOnly) : []),
+]);
 
 // The first metrics arrive with the first checks, so the end of those triggers a read.
 $effect(() => {

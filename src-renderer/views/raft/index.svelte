@@ -7,6 +7,7 @@ import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
+import { usePalette } from '#lib/commands.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
@@ -86,24 +87,22 @@ onMount(() => {
   };
 });
 
-$effect(() =>
-  app.offer(() =>
-    managesNodes
-      ? [
-          { id: 'raft.lab', label: () => w('lab'), icon: 'activity', run: () => toggle(true) },
-          {
-            id: 'raft.scenarios',
-            label: () => s('tabScenarios'),
-            icon: 'play',
-            run: () => {
-              tab = 'scenarios';
-              toggle(true);
-            },
+usePalette(() =>
+  managesNodes
+    ? [
+        { id: 'raft.lab', label: () => w('lab'), icon: 'activity', run: () => toggle(true) },
+        {
+          id: 'raft.scenarios',
+          label: () => s('tabScenarios'),
+          icon: 'play',
+          run: () => {
+            tab = 'scenarios';
+            toggle(true);
           },
-          { id: 'raft.heal', label: () => w('heal'), icon: 'check', run: () => void heal() },
-        ]
-      : [],
-  ),
+        },
+        { id: 'raft.heal', label: () => w('heal'), icon: 'check', run: () => void heal() },
+      ]
+    : [],
 );
 
 function toggle(open: boolean): void {

@@ -17,6 +17,7 @@ import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { AlarmType } from '#contract/storage/storage.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
+import { usePalette } from '#lib/commands.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClock, joinSentences } from '#lib/format.ts';
 import type { ViewProps } from '#lib/view.ts';
@@ -202,26 +203,24 @@ const stepActions: StorageSteps = $derived({
 });
 
 // These have their controls in the view, so only the palette lists them.
-$effect(() =>
-  app.offer(() => [
-    {
-      id: 'storage.restore',
-      label: () => tools('restoreTitle'),
-      icon: 'plus',
-      run: () => open('restore'),
-    },
-    ...(can(cluster, 'database')
-      ? []
-      : [
-          {
-            id: 'storage.members',
-            label: () => w('showMembers'),
-            icon: 'server',
-            run: () => (kept.tab = 'members'),
-          },
-        ]),
-  ]),
-);
+usePalette(() => [
+  {
+    id: 'storage.restore',
+    label: () => tools('restoreTitle'),
+    icon: 'plus',
+    run: () => open('restore'),
+  },
+  ...(can(cluster, 'database')
+    ? []
+    : [
+        {
+          id: 'storage.members',
+          label: () => w('showMembers'),
+          icon: 'server',
+          run: () => (kept.tab = 'members'),
+        },
+      ]),
+]);
 
 onMount(() => {
   model.followStorage();

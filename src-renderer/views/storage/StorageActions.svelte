@@ -3,7 +3,8 @@
 import Button from '#components/controls/Button.svelte';
 import MoreButton from '#components/controls/MoreButton.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
-import { useApp, useMessages } from '#lib/context.ts';
+import { usePalette } from '#lib/commands.ts';
+import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import { storageMessages } from './messages.ts';
 import type { Reclaimable } from './usage/reclaim-estimate.ts';
@@ -17,7 +18,6 @@ interface Props {
 }
 
 const { actions, reclaimable, isRecommended, isReclaiming }: Props = $props();
-const app = useApp();
 const w = useMessages(storageMessages);
 
 /** The button names no smaller amount, because it would change with every write. */
@@ -30,17 +30,15 @@ const label = $derived.by(() => {
   return bytes < MIN_NAMED_BYTES ? reclaim.label : w('reclaimSize', { size: formatBytes(bytes) });
 });
 
-$effect(() =>
-  app.offer(() =>
-    actions
-      .filter(({ refusal }) => !refusal)
-      .map(({ id, label: text, icon = 'database', run }) => ({
-        id: `storage.${id}`,
-        label: () => text,
-        icon,
-        run,
-      })),
-  ),
+usePalette(() =>
+  actions
+    .filter(({ refusal }) => !refusal)
+    .map(({ id, label: text, icon = 'database', run }) => ({
+      id: `storage.${id}`,
+      label: () => text,
+      icon,
+      run,
+    })),
 );
 </script>
 

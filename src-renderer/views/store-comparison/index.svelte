@@ -9,7 +9,8 @@ import EmptyState from '#components/EmptyState.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
+import { usePalette, useShortcuts } from '#lib/commands.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import type { ViewProps } from '#lib/view.ts';
 import {
   keepFields,
@@ -81,36 +82,31 @@ useRouteParams({
   },
   steps: ['page', 'open'],
 });
-$effect(() =>
-  registerAll(app.shortcuts, [
-    { keys: '/', label: () => w('search'), group: () => w('title'), run: () => void focusSearch() },
-    {
-      keys: 'n',
-      label: () => w('ownShortcut'),
-      group: () => w('title'),
-      when: () => current !== undefined,
-      run: () => void openCurrent().then(() => detail?.note()),
-    },
-    {
-      keys: 't',
-      label: () => w('tryShortcut'),
-      group: () => w('title'),
-      when: () => current?.row.etcd.tryIt !== undefined && model.systems.includes('etcd'),
-      run: () => void openCurrent().then(() => detail?.run()),
-    },
-  ]),
-);
-$effect(() =>
-  app.offer(() => [
-    ...model.topics.map((topic) => ({
-      id: `note-${topic.id}`,
-      label: () => `${w('comparison')}: ${topic.title[language]}`,
-      icon: 'book',
-      run: () => model.applyParams({ page: 'table', topic: topic.id }),
-    })),
-    ...systemItems.map(({ id, label, run }) => ({ id, label: () => label, icon: 'filter', run })),
-  ]),
-);
+const group = () => w('title');
+useShortcuts(group, () => [
+  { keys: '/', label: () => w('search'), run: () => void focusSearch() },
+  {
+    keys: 'n',
+    label: () => w('ownShortcut'),
+    when: () => current !== undefined,
+    run: () => void openCurrent().then(() => detail?.note()),
+  },
+  {
+    keys: 't',
+    label: () => w('tryShortcut'),
+    when: () => current?.row.etcd.tryIt !== undefined && model.systems.includes('etcd'),
+    run: () => void openCurrent().then(() => detail?.run()),
+  },
+]);
+usePalette(() => [
+  ...model.topics.map((topic) => ({
+    id: `note-${topic.id}`,
+    label: () => `${w('comparison')}: ${topic.title[language]}`,
+    icon: 'book',
+    run: () => model.applyParams({ page: 'table', topic: topic.id }),
+  })),
+  ...systemItems.map(({ id, label, run }) => ({ id, label: () => label, icon: 'filter', run })),
+]);
 
 async function focusSearch(): Promise<void> {
   model.page = 'table';

@@ -12,12 +12,12 @@ import { decoderOf } from '#components/values/decoder-client.svelte.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { displayBytes, typedBytes } from '#lib/bytes.ts';
 import { copyText } from '#lib/clipboard.ts';
-import { registerCloseTab } from '#lib/close-tab.ts';
 import type { KeyAction } from '#lib/code/actions.ts';
 import { SHELL_NAMES } from '#lib/code/command.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
-import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
+import { closeTabChord, usePalette, useShortcuts } from '#lib/commands.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import type { ViewParams, ViewProps } from '#lib/view.ts';
 import { useKept, useKeptState, useRouteParams } from '#lib/workspace/view-state.svelte.ts';
 import { saveEvents } from './events/event-export.ts';
@@ -142,9 +142,12 @@ const actions = {
 };
 
 // The shortcuts and palette actions are registered while the view is open.
-$effect(() => registerAll(app.shortcuts, watchShortcuts(board, actions, w)));
-$effect(() => registerCloseTab(app, closeShortcut(board, actions, w)));
-$effect(() => app.offer(() => offeredActions(board, actions, w)));
+const group = () => w('title');
+useShortcuts(group, () => [
+  ...watchShortcuts(board, actions, w),
+  closeTabChord(app, closeShortcut(board, actions, w)),
+]);
+usePalette(() => offeredActions(board, actions, w));
 
 function watchAll(): void {
   watchKey(new Uint8Array(), 'prefix');

@@ -1,6 +1,6 @@
 import type { MenuItem } from '#components/overlays/Menu.svelte';
+import type { UngroupedShortcut } from '#lib/commands.ts';
 import type { PaletteAction } from '#lib/context.ts';
-import type { Shortcut } from '#lib/keyboard.ts';
 import type { WatchMessages } from './status.ts';
 import type { WatchBoard } from './watch-board.svelte.ts';
 
@@ -29,32 +29,29 @@ export function watchShortcuts(
   board: WatchBoard,
   actions: WatchActions,
   w: WatchMessages,
-): Shortcut[] {
-  const group = () => w('title');
+): UngroupedShortcut[] {
   const has = () => board.active !== null;
   const many = () => board.sessions.length > 1;
   return [
-    { keys: 'w', label: () => w('formLabel'), group, run: actions.newWatch },
-    { keys: '/', label: () => w('searchLabel'), group, when: has, run: actions.search },
+    { keys: 'w', label: () => w('formLabel'), run: actions.newWatch },
+    { keys: '/', label: () => w('searchLabel'), when: has, run: actions.search },
     {
       keys: 'space',
       label: () => w('pauseOrResume'),
-      group,
       when: () => has() && !isOnButton(),
       run: actions.togglePause,
     },
-    { keys: 'shift+p', label: () => w('pauseAll'), group, when: has, run: actions.toggleAll },
-    { keys: '[', label: () => w('previousWatch'), group, when: many, run: () => actions.step(-1) },
-    { keys: ']', label: () => w('nextWatch'), group, when: many, run: () => actions.step(1) },
+    { keys: 'shift+p', label: () => w('pauseAll'), when: has, run: actions.toggleAll },
+    { keys: '[', label: () => w('previousWatch'), when: many, run: () => actions.step(-1) },
+    { keys: ']', label: () => w('nextWatch'), when: many, run: () => actions.step(1) },
     {
       keys: 'e',
       label: () => w('exportShort'),
-      group,
       when: () => (board.active?.events.length ?? 0) > 0,
       run: actions.exportEvents,
     },
-    { keys: 'r', label: () => w('rulesTitle'), group, run: actions.rules },
-    { keys: 's', label: () => w('stopOrContinue'), group, when: has, run: actions.stop },
+    { keys: 'r', label: () => w('rulesTitle'), run: actions.rules },
+    { keys: 's', label: () => w('stopOrContinue'), when: has, run: actions.stop },
     closeShortcut(board, actions, w),
   ];
 }
@@ -63,11 +60,10 @@ export function closeShortcut(
   board: WatchBoard,
   actions: WatchActions,
   w: WatchMessages,
-): Shortcut {
+): UngroupedShortcut {
   return {
     keys: 'shift+x',
     label: () => w('close'),
-    group: () => w('title'),
     when: () => board.active !== null,
     run: actions.close,
   };

@@ -7,9 +7,9 @@ import UnsavedDot from '#components/UnsavedDot.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayShort, equalBytes } from '#lib/bytes.ts';
-import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { usePalette, useShortcuts } from '#lib/commands.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
-import { whileShown } from '#lib/shown.svelte.ts';
 import type { Preferences } from '../detail/preferences.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
@@ -58,10 +58,10 @@ followDrafts(
 );
 
 const group = () => viewMessages('title');
-const saving = { id: 'keys.saveAll', keys: 'mod+s', label: () => w('review'), group, run: save };
-const reviewing = { keys: 'mod+shift+s', label: () => w('reviewAlways'), group, run: review };
-whileShown(() => registerAll(app.shortcuts, [saving, reviewing]));
-whileShown(() => app.offer(() => (changed.length > 0 ? [saving] : [])));
+const saving = { id: 'keys.saveAll', keys: 'mod+s', label: () => w('review'), run: save };
+const reviewing = { keys: 'mod+shift+s', label: () => w('reviewAlways'), run: review };
+useShortcuts(group, () => [saving, reviewing]);
+usePalette(() => (changed.length > 0 ? [saving] : []));
 
 function review(): void {
   if (finishMerge()) model.reviewChanges();

@@ -17,7 +17,8 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
-import { registerAll, useApp, useMessages, useT } from '#lib/context.ts';
+import { usePalette, useShortcuts } from '#lib/commands.ts';
+import { useApp, useMessages, useT } from '#lib/context.ts';
 import { reveal } from '#lib/reveal.ts';
 import { useIsShown, whileShown } from '#lib/shown.svelte.ts';
 import { unowned } from '#lib/unowned.svelte.ts';
@@ -206,21 +207,15 @@ const history = {
   label: () => w('openHistory'),
   run: () => model.toggleHistory(),
 };
-whileShown(() =>
-  registerAll(
-    app.shortcuts,
-    hasHistory ? [{ keys: 'h', group: () => viewMessages('title'), ...history }] : [],
-  ),
-);
-whileShown(() =>
-  app.offer(() =>
-    key === null
-      ? []
-      : [
-          ...(isWritable ? [editing] : []),
-          ...(hasHistory ? [{ id: 'keys.history', icon: 'history', ...history }] : []),
-        ],
-  ),
+const group = () => viewMessages('title');
+useShortcuts(group, () => (hasHistory ? [{ keys: 'h', ...history }] : []));
+usePalette(() =>
+  key === null
+    ? []
+    : [
+        ...(isWritable ? [editing] : []),
+        ...(hasHistory ? [{ id: 'keys.history', icon: 'history', ...history }] : []),
+      ],
 );
 
 export function edit(): void {
@@ -432,7 +427,7 @@ function choose(next: ViewKind | 'auto'): void {
           <RevealButton isRevealed={false} onchange={() => (model.revealedDraft = draft)} />
         </EmptyState>
       {:else if draft !== null && !isShown()}
-        <!-- An editor has shortcuts, and shows credentials without a mask. -->
+        <!-- An editor shows credentials without a mask. -->
       {:else if draft?.merge}
         {@const { version: { theirs }, model: merged } = draft.merge}
         {@const exits = {

@@ -4,8 +4,8 @@ import TextField from '#components/controls/TextField.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import Popover from '#components/overlays/Popover.svelte';
 import { displayBytes } from '#lib/bytes.ts';
+import { usePalette } from '#lib/commands.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
-import { whileShown } from '#lib/shown.svelte.ts';
 import type { KeysActions } from '../keys-actions.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import BookmarkList from '../list/BookmarkList.svelte';
@@ -82,15 +82,13 @@ const settings: MenuItem[] = $derived([
 ]);
 
 // The other items of the menu are offered in keys-actions.ts.
-whileShown(() =>
-  app.offer(() =>
-    [bookmarks, compare, ...settings].map(({ id, label, icon = 'more', run }) => ({
-      id: `keys.${id}`,
-      label: () => label,
-      icon,
-      run,
-    })),
-  ),
+usePalette(() =>
+  [bookmarks, compare, ...settings].map(({ id, label, icon = 'more', run }) => ({
+    id: `keys.${id}`,
+    label: () => label,
+    icon,
+    run,
+  })),
 );
 
 function toggleSizes(): void {

@@ -5,8 +5,8 @@ import TabStrip from '#components/controls/TabStrip.svelte';
 import Icon from '#components/Icon.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import UnsavedDot from '#components/UnsavedDot.svelte';
-import { registerCloseTab } from '#lib/close-tab.ts';
-import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { closeTabChord, usePalette, useShortcuts } from '#lib/commands.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
 import { whileShown } from '#lib/shown.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
@@ -74,7 +74,6 @@ function command(
     id: `keys.tab-${id}`,
     keys,
     label: () => w(id),
-    group: () => w('label'),
     when: () => active !== null && model.panel === 'list',
     run: () => void change(action),
   };
@@ -90,9 +89,9 @@ const commands = [
   { ...command('menu', 'c', () => {}), run: () => (isMenuOpen = true) },
 ];
 whileShown(() => keepOnOpeningDoubleClick(tabs));
-whileShown(() => registerAll(app.shortcuts, commands));
-whileShown(() => registerCloseTab(app, closeCommand));
-whileShown(() => app.offer(() => commands.filter(({ when }) => when())));
+const group = () => w('label');
+useShortcuts(group, () => [...commands, closeTabChord(app, closeCommand)]);
+usePalette(() => commands.filter(({ when }) => when()));
 
 const items = $derived.by((): MenuItem[] => {
   if (active === null) return [];

@@ -3,7 +3,8 @@
 import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
-import { useApp, useMessages } from '#lib/context.ts';
+import { usePalette } from '#lib/commands.ts';
+import { useMessages } from '#lib/context.ts';
 import { phraseText } from '../findings/groups.ts';
 import ExamineLogDialog from './ExamineLogDialog.svelte';
 import ExitDialog from './ExitDialog.svelte';
@@ -11,7 +12,6 @@ import { examineLogMessages } from './messages.ts';
 import { type ExplainedExit, explainedExits, offersLog } from './offers.ts';
 
 const { overview }: { overview: ClusterOverview | null } = $props();
-const app = useApp();
 const w = useMessages(examineLogMessages);
 
 let isExamining = $state(false);
@@ -21,9 +21,7 @@ function examine(): void {
   isExamining = true;
 }
 
-$effect(() =>
-  app.offer(() => [{ id: 'overview.examine-log', label: () => w('open'), run: examine }]),
-);
+usePalette(() => [{ id: 'overview.examine-log', label: () => w('open'), run: examine }]);
 </script>
 
 {#each overview === null ? [] : explainedExits(overview) as exit (exit.node)}

@@ -13,6 +13,7 @@ import type { BackupStatus } from '#contract/backups/backups.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ShellText } from '#lib/code/command.ts';
+import { usePalette } from '#lib/commands.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDuration } from '#lib/format.ts';
 import { poll } from '#lib/poll.ts';
@@ -117,12 +118,10 @@ function openSchedule(): void {
 
 onMount(() => poll(load, POLL_MS));
 
-$effect(() =>
-  app.offer(() => {
-    const label = () => w('scheduleTitle');
-    return refusal ? [] : [{ id: 'storage.backups', label, icon: 'clock', run: openSchedule }];
-  }),
-);
+usePalette(() => {
+  const label = () => w('scheduleTitle');
+  return refusal ? [] : [{ id: 'storage.backups', label, icon: 'clock', run: openSchedule }];
+});
 </script>
 
 <section aria-labelledby="storage-backups" data-testid="storage-backups">

@@ -2,9 +2,9 @@
 import { onMount, untrack } from 'svelte';
 import { APP_SHORTCUTS } from '#contract/app/shared.ts';
 import type { TextMatch } from '#contract/keys/search.ts';
-import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { useShortcuts } from '#lib/commands.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { keystrokeOf, usesAltGr } from '#lib/keystroke.ts';
-import { whileShown } from '#lib/shown.svelte.ts';
 import { keysMessages } from '../../messages.ts';
 import type { ViewerTyping } from '../drafts/viewer-typing.svelte.ts';
 import type { Issue } from '../issue.ts';
@@ -206,17 +206,15 @@ $effect(() => {
   previousPx = heightPx;
 });
 
-whileShown(() =>
-  registerAll(app.shortcuts, [
-    {
-      keys: APP_SHORTCUTS.find,
-      label: () => w('findInValue'),
-      group: () => viewMessages('title'),
-      when: () => view !== null,
-      run: () => view?.find(),
-    },
-  ]),
-);
+const group = () => viewMessages('title');
+useShortcuts(group, () => [
+  {
+    keys: APP_SHORTCUTS.find,
+    label: () => w('findInValue'),
+    when: () => view !== null,
+    run: () => view?.find(),
+  },
+]);
 
 export function focus(): void {
   view?.focus();

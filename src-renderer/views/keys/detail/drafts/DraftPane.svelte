@@ -3,7 +3,8 @@ import { errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
 import Notice from '#components/Notice.svelte';
-import { registerAll, useApp, useMessages } from '#lib/context.ts';
+import { useShortcuts } from '#lib/commands.ts';
+import { useApp, useMessages } from '#lib/context.ts';
 import { keysMessages } from '../../messages.ts';
 import CodeEditor from '../code-editor/CodeEditor.svelte';
 import type { EditorMemory } from '../code-editor/code-editor.ts';
@@ -51,25 +52,22 @@ const hint = $derived.by(() => {
   return null;
 });
 
-$effect(() =>
-  registerAll(app.shortcuts, [
-    {
-      // CodeMirror handles this shortcut. It is registered only so that the shortcut list shows it.
-      keys: 'shift+alt+m',
-      label: () => w('tabLeaves'),
-      group: () => viewMessages('title'),
-      run: () => {},
-    },
-    {
-      keys: 'shift+alt+f',
-      label: () => w('format'),
-      group: () => viewMessages('title'),
-      inFields: true,
-      when: () => draft.mode === 'json',
-      run: () => draft.reformat(),
-    },
-  ]),
-);
+const group = () => viewMessages('title');
+useShortcuts(group, () => [
+  {
+    // CodeMirror handles this shortcut. It is registered only so that the shortcut list shows it.
+    keys: 'shift+alt+m',
+    label: () => w('tabLeaves'),
+    run: () => {},
+  },
+  {
+    keys: 'shift+alt+f',
+    label: () => w('format'),
+    inFields: true,
+    when: () => draft.mode === 'json',
+    run: () => draft.reformat(),
+  },
+]);
 
 function editAsText(ending: DraftLineEnding): void {
   draft.editAsText(ending);

@@ -1,8 +1,8 @@
 <script lang="ts">
 import EncryptionDialog from '#components/kubernetes/EncryptionDialog.svelte';
 import type { DecoderClient } from '#components/values/decoder-client.svelte.ts';
-import { useApp, useMessages } from '#lib/context.ts';
-import { whileShown } from '#lib/shown.svelte.ts';
+import { usePalette } from '#lib/commands.ts';
+import { useMessages } from '#lib/context.ts';
 import { decoderMessages } from './messages.ts';
 import SchemasDialog from './SchemasDialog.svelte';
 
@@ -15,27 +15,24 @@ interface Props {
 }
 
 let { dialog = $bindable(), decoder, key, onsaved }: Props = $props();
-const app = useApp();
 const w = useMessages(decoderMessages);
 
 const onclose = () => (dialog = null);
 
-whileShown(() =>
-  app.offer(() => [
-    {
-      id: 'keys.schemas',
-      label: () => w('schemasAction'),
-      icon: 'file',
-      run: () => (dialog = 'schemas'),
-    },
-    {
-      id: 'keys.encryption',
-      label: () => w('encryptionAction'),
-      icon: 'key',
-      run: () => (dialog = 'encryption'),
-    },
-  ]),
-);
+usePalette(() => [
+  {
+    id: 'keys.schemas',
+    label: () => w('schemasAction'),
+    icon: 'file',
+    run: () => (dialog = 'schemas'),
+  },
+  {
+    id: 'keys.encryption',
+    label: () => w('encryptionAction'),
+    icon: 'key',
+    run: () => (dialog = 'encryption'),
+  },
+]);
 
 /** The key pane is hidden while no key is open, and a dialog inside a hidden element is not displayed. */
 function moveToBody(element: HTMLElement): () => void {

@@ -60,7 +60,10 @@ export async function cutOff(page: Page): Promise<string[]> {
     const isWide = (element: Element) =>
       element.clientWidth > 1 && element.scrollWidth > element.clientWidth + 1;
     const sideways = [...document.querySelectorAll('main *')].filter(
-      (element) => isWide(element) && /auto|scroll/.test(getComputedStyle(element).overflowX),
+      (element) =>
+        element.checkVisibility() &&
+        isWide(element) &&
+        /auto|scroll/.test(getComputedStyle(element).overflowX),
     );
     const texts = document.querySelectorAll(
       'main :is(h1, h2:not(.sr-only), .say, .th > :not(:has(.sr-only)), button)',

@@ -73,7 +73,7 @@ function readOverflows(page: Page): Promise<Overflows> {
     ]) {
       const scrolls =
         element.contains(main) || /auto|scroll/.test(getComputedStyle(element).overflowX);
-      if (scrolls && element.scrollWidth > element.clientWidth + 1) {
+      if (scrolls && element.checkVisibility() && element.scrollWidth > element.clientWidth + 1) {
         found.sideways.push(element.outerHTML.slice(0, 120));
       }
     }

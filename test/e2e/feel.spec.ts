@@ -119,7 +119,7 @@ test(
   async ({ page }) => {
     for (const view of await sidebarViews(page)) {
       await goTo(page, view);
-      await expect(page.locator('.view h1')).toBeVisible();
+      await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
       expect(await stumbles(page), view).toEqual([]);
       const stops = await tabWalk(page);
       expect(
@@ -139,7 +139,7 @@ test(
     // After switching views, the focus is in the new view, not at the top of the document.
     await page.keyboard.press('F6');
     await page.keyboard.press('Control+2');
-    await expect(page.locator('.view h1')).toHaveText('Keys');
+    await expect(page.getByRole('heading', { level: 1 })).toHaveText('Keys');
     await expect(page.locator('main:focus, main :focus')).toHaveCount(1);
   },
 );
@@ -206,7 +206,7 @@ test(
     };
     for (const view of await sidebarViews(page)) {
       await goTo(page, view);
-      await expect(page.locator('.view h1')).toBeVisible();
+      await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
       await check(view);
     }
     await goTo(page, 'raft');

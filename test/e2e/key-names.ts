@@ -14,7 +14,7 @@ export interface DrawnName {
 }
 
 export function readKeyNames(within: Locator): Promise<DrawnName[]> {
-  return within.locator('[data-key-name]').evaluateAll((names) =>
+  return within.locator('[data-key-name]:visible').evaluateAll((names) =>
     names.map((name) => {
       const line = name.querySelector('bdi') ?? name;
       const parts = [...line.children].filter((part) => getComputedStyle(part).fontSize !== '0px');

@@ -156,7 +156,7 @@ test(
     await expect(list.locator('[aria-selected=true]')).toContainText('/app/212');
 
     await page.goBack();
-    await expect(page.locator('.view h1')).toHaveText('Leases');
+    await expect(page.getByRole('heading', { level: 1 })).toHaveText('Leases');
     await page.goBack();
     await expect(name).toHaveText('/app/210');
     await page.goBack();

@@ -5,6 +5,7 @@ import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';
 import { hasOutage } from '#lib/outage.svelte.ts';
+import { useIsShown } from '#lib/shown.svelte.ts';
 import type { KeysActions } from './keys-actions.ts';
 import type { KeysModel } from './keys-model.svelte.ts';
 import { useListStatus } from './list/list-status.ts';
@@ -23,6 +24,7 @@ interface Props {
 }
 
 const { model, cluster, actions, refusal }: Props = $props();
+const isShown = useIsShown();
 const w = useMessages(keysMessages);
 const storeMessages = useMessages(keysStoreMessages);
 const txnMessages = useMessages(keysTxnMessages);
@@ -42,7 +44,7 @@ const isCreatePrimary = $derived(
   {#if panel === 'list' && browser.past === null && can(cluster, 'live') && !hasOutage(cluster)}
     <LiveStatus live={model.isLive ? browser.live : null} onrefresh={actions.refresh} />
   {/if}
-  <Updating atMs={model.leftAtMs} />
+  <Updating atMs={isShown() ? model.leftAtMs : null} />
   <div class="acts">
     {#if !model.hasRevisions}
       <Button variant="primary" icon="copy" testid="keys-copy-to" onclick={actions.copyTo}>{storeMessages('copyTo')}</Button>

@@ -19,17 +19,16 @@ import type { ResponseHeader } from '#proto/etcd/rpc.ts';
 import type { InternalRequestBody } from '../apply/types.ts';
 import { type Passwords, ROOT } from '../auth/types.ts';
 import { isNodeError } from '../errors.ts';
-import {
-  type CallContext,
-  type MethodImplementation,
-  type ServiceImplementation,
-  type UnaryDescriptor,
-  unary,
+import type {
+  CallContext,
+  MethodImplementation,
+  ServiceImplementation,
+  UnaryDescriptor,
 } from '../rpc/service.ts';
 import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import { apiError } from './errors.ts';
-import type { Guard } from './guard.ts';
+import type { ServiceParts } from './service-parts.ts';
 
 /** The permission that etcd reports for the root role, regardless of its grants. */
 const EVERYTHING: Permission = {
@@ -42,50 +41,35 @@ const EVERYTHING: Permission = {
  * Manages users and roles. secured.ts takes the read barrier and checks the caller; a change is checked again when it
  * is applied.
  */
-export function authService(
-  backend: Backend,
-  guard: Guard,
-  authenticator: Authenticator,
-  passwords: Passwords,
-): ServiceImplementation {
-  const auth = new AuthApi(backend, authenticator, passwords);
+export function authService(parts: ServiceParts): ServiceImplementation {
+  const { backend, guard, authenticator, deps } = parts;
+  const auth = new AuthApi(backend, authenticator, deps.secrets.passwords);
   const read = <Request, Response>(
     descriptor: UnaryDescriptor<Request, Response>,
     respond: (request: Request, context: CallContext) => Response,
   ): MethodImplementation =>
-    unary(
-      descriptor,
-      guard.unary(async (request, context) => respond(request, context)),
-    );
+    guard.unary(descriptor, async (request, context) => respond(request, context));
   /** Defines a method whose request is proposed unchanged. */
   const change = <K extends ChangeKind>(
     descriptor: UnaryDescriptor<ChangeOf<K>, { header: ResponseHeader | undefined }>,
     $case: K,
   ): MethodImplementation =>
-    unary(
-      descriptor,
-      guard.unary((value, context) => auth.change($case, value, context)),
-    );
+    guard.unary(descriptor, (value, context) => auth.change($case, value, context));
   return {
     name: 'etcdserverpb.Auth',
     methods: [
       change(AuthService.authEnable, 'authEnable'),
       change(AuthService.authDisable, 'authDisable'),
       read(AuthService.authStatus, (_, context) => auth.status(context)),
-      unary(
-        AuthService.authenticate,
-        guard.unary((request, context) => auth.authenticate(request, context)),
+      guard.unary(AuthService.authenticate, (request, context) =>
+        auth.authenticate(request, context),
       ),
-      unary(
-        AuthService.userAdd,
-        guard.unary((request, context) => auth.userAdd(request, context)),
-      ),
+      guard.unary(AuthService.userAdd, (request, context) => auth.userAdd(request, context)),
       read(AuthService.userGet, (request, context) => auth.userGet(request, context)),
       read(AuthService.userList, () => auth.userList()),
       change(AuthService.userDelete, 'userDelete'),
-      unary(
-        AuthService.userChangePassword,
-        guard.unary((request, context) => auth.userChangePassword(request, context)),
+      guard.unary(AuthService.userChangePassword, (request, context) =>
+        auth.userChangePassword(request, context),
       ),
       change(AuthService.userGrantRole, 'userGrantRole'),
       change(AuthService.userRevokeRole, 'userRevokeRole'),

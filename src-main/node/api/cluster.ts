@@ -11,34 +11,23 @@ import {
   type MemberUpdateResponse,
   type ResponseHeader,
 } from '#proto/etcd/rpc.ts';
-import { type CallContext, type ServiceImplementation, unary } from '../rpc/service.ts';
+import type { CallContext, ServiceImplementation } from '../rpc/service.ts';
 import type { Backend } from './backend.ts';
-import type { Guard } from './guard.ts';
+import type { ServiceParts } from './service-parts.ts';
 
-export function clusterService(backend: Backend, guard: Guard): ServiceImplementation {
+export function clusterService({ backend, guard }: ServiceParts): ServiceImplementation {
   const cluster = new ClusterApi(backend);
   return {
     name: 'etcdserverpb.Cluster',
     methods: [
-      unary(
-        ClusterService.memberList,
-        guard.unary(async () => cluster.list()),
+      guard.unary(ClusterService.memberList, async () => cluster.list()),
+      guard.unary(ClusterService.memberAdd, (request, context) => cluster.add(request, context)),
+      guard.unary(ClusterService.memberRemove, (request, context) =>
+        cluster.remove(request, context),
       ),
-      unary(
-        ClusterService.memberAdd,
-        guard.unary((request, context) => cluster.add(request, context)),
-      ),
-      unary(
-        ClusterService.memberRemove,
-        guard.unary((request, context) => cluster.remove(request, context)),
-      ),
-      unary(
-        ClusterService.memberUpdate,
-        guard.unary((request) => cluster.update(request)),
-      ),
-      unary(
-        ClusterService.memberPromote,
-        guard.unary((request, context) => cluster.promote(request, context)),
+      guard.unary(ClusterService.memberUpdate, (request) => cluster.update(request)),
+      guard.unary(ClusterService.memberPromote, (request, context) =>
+        cluster.promote(request, context),
       ),
     ],
   };

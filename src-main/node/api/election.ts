@@ -11,13 +11,7 @@ import {
   type ResignResponse,
 } from '#proto/etcd/v3election.ts';
 import { MEMBER } from '../auth/types.ts';
-import {
-  type CallContext,
-  type ResponseSink,
-  type ServiceImplementation,
-  serverStream,
-  unary,
-} from '../rpc/service.ts';
+import type { CallContext, ResponseSink, ServiceImplementation } from '../rpc/service.ts';
 import type { Authenticator } from './authenticator.ts';
 import type { Backend, CurrentPrincipal } from './backend.ts';
 import { callEnded, concurrencyError, withoutStatus } from './concurrency/errors.ts';
@@ -32,40 +26,28 @@ import {
 import { sessionLease } from './concurrency/session.ts';
 import type { WaitingCalls } from './concurrency/waiting-calls.ts';
 import type { ApiDeps } from './deps.ts';
-import type { Guard } from './guard.ts';
+import type { ServiceParts } from './service-parts.ts';
 
-export function electionService(
-  backend: Backend,
-  guard: Guard,
-  authenticator: Authenticator,
-  deps: ApiDeps,
-  waiting: WaitingCalls,
-): ServiceImplementation {
-  const election = new ElectionApi(backend, authenticator, deps, waiting);
+export function electionService(parts: ServiceParts): ServiceImplementation {
+  const { guard } = parts;
+  const election = new ElectionApi(parts);
   return {
     name: 'v3electionpb.Election',
     methods: [
-      unary(
-        ElectionService.campaign,
-        guard.unary((request, context) => withoutStatus(() => election.campaign(request, context))),
+      guard.unary(ElectionService.campaign, (request, context) =>
+        withoutStatus(() => election.campaign(request, context)),
       ),
-      unary(
-        ElectionService.proclaim,
-        guard.unary((request, context) => withoutStatus(() => election.proclaim(request, context))),
+      guard.unary(ElectionService.proclaim, (request, context) =>
+        withoutStatus(() => election.proclaim(request, context)),
       ),
-      unary(
-        ElectionService.leader,
-        guard.unary((request, context) => withoutStatus(() => election.leader(request, context))),
+      guard.unary(ElectionService.leader, (request, context) =>
+        withoutStatus(() => election.leader(request, context)),
       ),
-      serverStream(
-        ElectionService.observe,
-        guard.serverStream((request, responses, context) =>
-          withoutStatus(() => election.observe(request, responses, context)),
-        ),
+      guard.serverStream(ElectionService.observe, (request, responses, context) =>
+        withoutStatus(() => election.observe(request, responses, context)),
       ),
-      unary(
-        ElectionService.resign,
-        guard.unary((request, context) => withoutStatus(() => election.resign(request, context))),
+      guard.unary(ElectionService.resign, (request, context) =>
+        withoutStatus(() => election.resign(request, context)),
       ),
     ],
   };
@@ -77,12 +59,7 @@ class ElectionApi {
   readonly #deps: ApiDeps;
   readonly #waiting: WaitingCalls;
 
-  constructor(
-    backend: Backend,
-    authenticator: Authenticator,
-    deps: ApiDeps,
-    waiting: WaitingCalls,
-  ) {
+  constructor({ backend, authenticator, deps, waiting }: ServiceParts) {
     this.#backend = backend;
     this.#authenticator = authenticator;
     this.#deps = deps;

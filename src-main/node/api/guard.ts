@@ -1,8 +1,15 @@
-import type {
-  BidiHandler,
-  CallContext,
-  ServerStreamHandler,
-  UnaryHandler,
+import {
+  type BidiDescriptor,
+  type BidiHandler,
+  bidi,
+  type CallContext,
+  type MethodImplementation,
+  type ServerStreamDescriptor,
+  type ServerStreamHandler,
+  serverStream,
+  type UnaryDescriptor,
+  type UnaryHandler,
+  unary,
 } from '../rpc/service.ts';
 import type { Backend } from './backend.ts';
 import { type ApiDeps, DEFAULT_LEADER_CHECK_INTERVAL_MS } from './deps.ts';
@@ -18,8 +25,8 @@ const REQUIRE_LEADER_KEY = 'hasleader';
 const MAX_LEADERLESS_CHECKS = 3;
 
 /**
- * Wraps every handler: checks that this member can serve the call and has a leader if the client requires one, and maps
- * errors to gRPC.
+ * Defines the methods of etcd's services. Each checks that this member can serve the call and has a leader if the client
+ * requires one, and maps errors to gRPC.
  */
 export class Guard {
   readonly #backend: Backend;
@@ -32,10 +39,11 @@ export class Guard {
 
   /** `forLearners` selects the requests that a learner may serve; the default is none. */
   unary<Request, Response>(
+    descriptor: UnaryDescriptor<Request, Response>,
     handler: UnaryHandler<Request, Response>,
     forLearners: (request: Request) => boolean = () => false,
-  ): UnaryHandler<Request, Response> {
-    return (request, context) => {
+  ): MethodImplementation {
+    return unary(descriptor, (request, context) => {
       try {
         this.#checkServing(forLearners(request), context);
         checkLeader(this.#backend, context);
@@ -43,21 +51,27 @@ export class Guard {
       } catch (error) {
         return Promise.reject(toRpcError(error));
       }
-    };
+    });
   }
 
   /** Snapshot is the only stream that a learner serves, as in etcd since 3.4.28. */
   serverStream<Request, Response>(
+    descriptor: ServerStreamDescriptor<Request, Response>,
     handler: ServerStreamHandler<Request, Response>,
     forLearners = false,
-  ): ServerStreamHandler<Request, Response> {
-    return (request, responses, context) =>
-      this.#stream(context, () => handler(request, responses, context), forLearners);
+  ): MethodImplementation {
+    return serverStream(descriptor, (request, responses, context) =>
+      this.#stream(context, () => handler(request, responses, context), forLearners),
+    );
   }
 
-  bidi<Request, Response>(handler: BidiHandler<Request, Response>): BidiHandler<Request, Response> {
-    return (requests, responses, context) =>
-      this.#stream(context, () => handler(requests, responses, context));
+  bidi<Request, Response>(
+    descriptor: BidiDescriptor<Request, Response>,
+    handler: BidiHandler<Request, Response>,
+  ): MethodImplementation {
+    return bidi(descriptor, (requests, responses, context) =>
+      this.#stream(context, () => handler(requests, responses, context)),
+    );
   }
 
   async #stream(

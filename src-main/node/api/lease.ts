@@ -14,50 +14,33 @@ import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { Caller as RecordedCaller } from '#proto/raftdeck/recorder.ts';
 import { passRevokedKeys } from '../apply/findings.ts';
 import type { RequestRecorder } from '../requests/recorder.ts';
-import {
-  bidi,
-  type CallContext,
-  type RequestStream,
-  type ResponseSink,
-  type ServiceImplementation,
-  unary,
+import type {
+  CallContext,
+  RequestStream,
+  ResponseSink,
+  ServiceImplementation,
 } from '../rpc/service.ts';
 import type { Authenticator } from './authenticator.ts';
 import type { Backend, Caller, PassedBarrier } from './backend.ts';
 import type { LeaseUse, RenewalStream } from './deps.ts';
-import type { Guard } from './guard.ts';
+import type { ServiceParts } from './service-parts.ts';
 import { StreamWriter } from './stream-writer.ts';
 
-export function leaseService(
-  backend: Backend,
-  guard: Guard,
-  authenticator: Authenticator,
-  use?: LeaseUse,
-): ServiceImplementation {
-  const lease = new LeaseApi(backend, authenticator, use);
+export function leaseService(parts: ServiceParts): ServiceImplementation {
+  const { backend, guard, authenticator, deps } = parts;
+  const lease = new LeaseApi(backend, authenticator, deps.leaseUse);
   return {
     name: 'etcdserverpb.Lease',
     methods: [
-      unary(
-        LeaseService.leaseGrant,
-        guard.unary((request, context) => lease.grant(request, context)),
+      guard.unary(LeaseService.leaseGrant, (request, context) => lease.grant(request, context)),
+      guard.unary(LeaseService.leaseRevoke, (request, context) => lease.revoke(request, context)),
+      guard.bidi(LeaseService.leaseKeepAlive, (requests, responses, context) =>
+        lease.keepAlive(requests, responses, context),
       ),
-      unary(
-        LeaseService.leaseRevoke,
-        guard.unary((request, context) => lease.revoke(request, context)),
+      guard.unary(LeaseService.leaseTimeToLive, (request, context) =>
+        lease.timeToLive(request, context),
       ),
-      bidi(
-        LeaseService.leaseKeepAlive,
-        guard.bidi((requests, responses, context) => lease.keepAlive(requests, responses, context)),
-      ),
-      unary(
-        LeaseService.leaseTimeToLive,
-        guard.unary((request, context) => lease.timeToLive(request, context)),
-      ),
-      unary(
-        LeaseService.leaseLeases,
-        guard.unary((_, context) => lease.leases(context)),
-      ),
+      guard.unary(LeaseService.leaseLeases, (_, context) => lease.leases(context)),
     ],
   };
 }

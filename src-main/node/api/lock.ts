@@ -7,7 +7,7 @@ import {
   type UnlockResponse,
 } from '#proto/etcd/v3lock.ts';
 import { MEMBER } from '../auth/types.ts';
-import { type CallContext, type ServiceImplementation, unary } from '../rpc/service.ts';
+import type { CallContext, ServiceImplementation } from '../rpc/service.ts';
 import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import { checkDeleteRange, checkDeleteRangeSize } from './checks.ts';
@@ -16,26 +16,19 @@ import { deleteEntry, isPresent, Queue, type QueueEntry } from './concurrency/qu
 import { sessionLease } from './concurrency/session.ts';
 import type { WaitingCalls } from './concurrency/waiting-calls.ts';
 import type { ApiDeps } from './deps.ts';
-import type { Guard } from './guard.ts';
+import type { ServiceParts } from './service-parts.ts';
 
-export function lockService(
-  backend: Backend,
-  guard: Guard,
-  authenticator: Authenticator,
-  deps: ApiDeps,
-  waiting: WaitingCalls,
-): ServiceImplementation {
-  const lock = new LockApi(backend, authenticator, deps, waiting);
+export function lockService(parts: ServiceParts): ServiceImplementation {
+  const { guard } = parts;
+  const lock = new LockApi(parts);
   return {
     name: 'v3lockpb.Lock',
     methods: [
-      unary(
-        LockService.lock,
-        guard.unary((request, context) => withoutStatus(() => lock.lock(request, context))),
+      guard.unary(LockService.lock, (request, context) =>
+        withoutStatus(() => lock.lock(request, context)),
       ),
-      unary(
-        LockService.unlock,
-        guard.unary((request, context) => withoutStatus(() => lock.unlock(request, context))),
+      guard.unary(LockService.unlock, (request, context) =>
+        withoutStatus(() => lock.unlock(request, context)),
       ),
     ],
   };
@@ -49,12 +42,7 @@ class LockApi {
   readonly #deps: ApiDeps;
   readonly #waiting: WaitingCalls;
 
-  constructor(
-    backend: Backend,
-    authenticator: Authenticator,
-    deps: ApiDeps,
-    waiting: WaitingCalls,
-  ) {
+  constructor({ backend, authenticator, deps, waiting }: ServiceParts) {
     this.#backend = backend;
     this.#authenticator = authenticator;
     this.#deps = deps;

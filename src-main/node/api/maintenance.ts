@@ -15,69 +15,43 @@ import {
   type StatusResponse,
 } from '#proto/etcd/rpc.ts';
 import { reportedQuotaBytes } from '../alarm/quota.ts';
-import {
-  type CallContext,
-  type ServiceImplementation,
-  serverStream,
-  unary,
-} from '../rpc/service.ts';
+import type { CallContext, ServiceImplementation } from '../rpc/service.ts';
 import { ETCD_API_VERSION } from '../version.ts';
 import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
-import type { ApiDeps } from './deps.ts';
 import { apiError } from './errors.ts';
-import type { Guard } from './guard.ts';
 import { hash, hashKv } from './hash.ts';
+import type { ServiceParts } from './service-parts.ts';
 import { streamSnapshot } from './snapshot.ts';
 
-export function maintenanceService(
-  backend: Backend,
-  guard: Guard,
-  authenticator: Authenticator,
-  deps: ApiDeps,
-): ServiceImplementation {
+export function maintenanceService(parts: ServiceParts): ServiceImplementation {
+  const { backend, guard, authenticator, deps } = parts;
   const maintenance = new MaintenanceApi(backend, authenticator);
   return {
     name: 'etcdserverpb.Maintenance',
     methods: [
-      unary(
+      guard.unary(
         MaintenanceService.status,
-        guard.unary(
-          async () => maintenance.status(),
-          () => true,
-        ),
+        async () => maintenance.status(),
+        () => true,
       ),
-      unary(
-        MaintenanceService.alarm,
-        guard.unary((request, context) => maintenance.alarm(request, context)),
+      guard.unary(MaintenanceService.alarm, (request, context) =>
+        maintenance.alarm(request, context),
       ),
-      unary(
-        MaintenanceService.defragment,
-        guard.unary(() => maintenance.defragment()),
+      guard.unary(MaintenanceService.defragment, () => maintenance.defragment()),
+      guard.unary(MaintenanceService.moveLeader, (request, context) =>
+        maintenance.moveLeader(request, context),
       ),
-      unary(
-        MaintenanceService.moveLeader,
-        guard.unary((request, context) => maintenance.moveLeader(request, context)),
+      guard.unary(MaintenanceService.downgrade, (request) => maintenance.downgrade(request)),
+      guard.unary(MaintenanceService.hash, (request, context) => hash(backend, request, context)),
+      guard.unary(MaintenanceService.hashKv, (request, context) =>
+        hashKv(backend, request, context),
       ),
-      unary(
-        MaintenanceService.downgrade,
-        guard.unary((request) => maintenance.downgrade(request)),
-      ),
-      unary(
-        MaintenanceService.hash,
-        guard.unary((request, context) => hash(backend, request, context)),
-      ),
-      unary(
-        MaintenanceService.hashKv,
-        guard.unary((request, context) => hashKv(backend, request, context)),
-      ),
-      serverStream(
+      guard.serverStream(
         MaintenanceService.snapshot,
-        guard.serverStream(
-          (_, responses, context) =>
-            streamSnapshot(backend, authenticator.of(context), responses, context, deps),
-          true,
-        ),
+        (_, responses, context) =>
+          streamSnapshot(backend, authenticator.of(context), responses, context, deps),
+        true,
       ),
     ],
   };

@@ -27,20 +27,21 @@ export function createServices(
   const guard = new Guard(backend, deps);
   const authenticator = new Authenticator(backend, deps);
   const waiting = new WaitingCalls(MAX_WAITING_CALLS, deps.stopping);
+  const parts = { backend, guard, authenticator, deps, waiting };
   const { requests } = backend;
   if (requests !== undefined) requests.userOf = (context) => authenticator.of(context)?.user;
   const isRoot = (context: CallContext) => backend.state.access.isRoot(authenticator.of(context));
   // The status, the member list and the login stay fast, because the app needs them to heal the member.
   const mayBeSlow = (service: ServiceImplementation) => withResponseDelay(service, member?.faults);
   const services = [
-    mayBeSlow(kvService(backend, guard, authenticator)),
-    watchService(backend, guard, authenticator, deps),
-    mayBeSlow(leaseService(backend, guard, authenticator, deps.leaseUse)),
-    clusterService(backend, guard),
-    maintenanceService(backend, guard, authenticator, deps),
-    authService(backend, guard, authenticator, deps.secrets.passwords),
-    mayBeSlow(lockService(backend, guard, authenticator, deps, waiting)),
-    mayBeSlow(electionService(backend, guard, authenticator, deps, waiting)),
+    mayBeSlow(kvService(parts)),
+    watchService(parts),
+    mayBeSlow(leaseService(parts)),
+    clusterService(parts),
+    maintenanceService(parts),
+    authService(parts),
+    mayBeSlow(lockService(parts)),
+    mayBeSlow(electionService(parts)),
     healthService(() => deps.leaseUse?.check()),
     ...(requests === undefined ? [] : [recorderService(backend, requests)]),
     ...(member === undefined ? [] : createOwnServices(member, isRoot)),

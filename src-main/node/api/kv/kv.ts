@@ -15,13 +15,11 @@ import {
 } from '#proto/etcd/rpc.ts';
 import { passFindings } from '../../apply/findings.ts';
 import type { Steps } from '../../mvcc/pacer.ts';
-import {
-  type CallContext,
-  type ResponseSink,
-  type ServiceImplementation,
-  serverStream,
-  type UnaryDescriptor,
-  unary,
+import type {
+  CallContext,
+  ResponseSink,
+  ServiceImplementation,
+  UnaryDescriptor,
 } from '../../rpc/service.ts';
 import type { Authenticator } from '../authenticator.ts';
 import type { Backend } from '../backend.ts';
@@ -34,9 +32,9 @@ import {
   checkTxn,
   checkTxnSize,
 } from '../checks.ts';
-import type { Guard } from '../guard.ts';
 import { HeaderWriter } from '../header-writer.ts';
 import { costOf, costOfTxn } from '../read-scheduler.ts';
+import type { ServiceParts } from '../service-parts.ts';
 import { kvDescriptors } from './kv-codec.ts';
 import { deleteRangeParts, txnParts } from './large-responses.ts';
 import { checkRangeStream, streamRange } from './range-stream.ts';
@@ -46,45 +44,26 @@ import { withOpHeaders } from './txn-headers.ts';
 /** A response above this cost is encoded in slices; see `costOf`. */
 const LARGE_RESPONSE_BYTES = 1024 * 1024;
 
-export function kvService(
-  backend: Backend,
-  guard: Guard,
-  authenticator: Authenticator,
-): ServiceImplementation {
+export function kvService({ backend, guard, authenticator }: ServiceParts): ServiceImplementation {
   const kv = new KvApi(backend, authenticator);
   const { put, range } = kvDescriptors(new HeaderWriter());
   return {
     name: 'etcdserverpb.KV',
     methods: [
-      unary(
+      guard.unary(
         range,
-        guard.unary(
-          (request, context) => kv.range(request, context),
-          ({ serializable }) => serializable,
-        ),
+        (request, context) => kv.range(request, context),
+        ({ serializable }) => serializable,
       ),
-      serverStream(
-        KVService.rangeStream,
-        guard.serverStream((request, responses, context) =>
-          kv.rangeStream(request, responses, context),
-        ),
+      guard.serverStream(KVService.rangeStream, (request, responses, context) =>
+        kv.rangeStream(request, responses, context),
       ),
-      unary(
-        put,
-        guard.unary((request, context) => kv.put(request, context)),
+      guard.unary(put, (request, context) => kv.put(request, context)),
+      guard.unary(orEncoded(KVService.deleteRange), (request, context) =>
+        kv.deleteRange(request, context),
       ),
-      unary(
-        orEncoded(KVService.deleteRange),
-        guard.unary((request, context) => kv.deleteRange(request, context)),
-      ),
-      unary(
-        orEncoded(KVService.txn),
-        guard.unary((request, context) => kv.txn(request, context)),
-      ),
-      unary(
-        KVService.compact,
-        guard.unary((request, context) => kv.compact(request, context)),
-      ),
+      guard.unary(orEncoded(KVService.txn), (request, context) => kv.txn(request, context)),
+      guard.unary(KVService.compact, (request, context) => kv.compact(request, context)),
     ],
   };
 }

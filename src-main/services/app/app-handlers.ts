@@ -2,6 +2,7 @@ import { APP_CALLS, APP_STREAMS, type AppInfo } from '#contract/app/app.ts';
 import { SHARED_WORKSPACE } from '#contract/app/shared.ts';
 import type { ClustersService } from '../clusters/clusters.ts';
 import type { FeatureHandlers } from '../session/feature-handlers.ts';
+import { latest, queue, sizeOfSmall } from '../session/stream.ts';
 import { about, readNotices } from './about.ts';
 import type { AppLog } from './app-log.ts';
 import type { Commands } from './commands.ts';
@@ -66,18 +67,12 @@ export function appHandlers(
       },
     },
     streams: {
-      'app.commands': { mode: 'queue', open: (_, sink) => commands.follow(sink) },
-      'settings.follow': {
-        mode: 'latest',
-        open: (_, sink) => {
-          sink.push(settings.get());
-          return settings.onChange((next) => sink.push(next));
-        },
-      },
-      'workspace.follow': {
-        mode: 'latest',
-        open: (_, sink) => workspace.follow((entries) => sink.push(entries)),
-      },
+      'app.commands': queue(sizeOfSmall, (_, sink) => commands.follow(sink)),
+      'settings.follow': latest((_, sink) => {
+        sink.push(settings.get());
+        return settings.onChange((next) => sink.push(next));
+      }),
+      'workspace.follow': latest((_, sink) => workspace.follow((entries) => sink.push(entries))),
     },
   };
 }

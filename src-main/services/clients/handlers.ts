@@ -1,7 +1,7 @@
 import { CLIENT_CALLS, CLIENT_STREAMS } from '#contract/clients/clients.ts';
 import type { RequestBatch } from '#contract/clients/rows.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
-import type { ItemSize } from '../session/stream.ts';
+import { type ItemSize, latest, queue } from '../session/stream.ts';
 import type { ArtifactRecording } from './artifact-recording.ts';
 import type { ClientInspector } from './inspector.ts';
 
@@ -27,15 +27,8 @@ export function clientHandlers(
       },
     },
     streams: {
-      'clients.follow': {
-        mode: 'latest',
-        open: (input, sink) => clients(input).follow(input.record, sink),
-      },
-      'clients.requests': {
-        mode: 'queue',
-        sizeOf: sizeOfBatch,
-        open: (input, sink) => clients(input).requests(input, sink),
-      },
+      'clients.follow': latest((input, sink) => clients(input).follow(input.record, sink)),
+      'clients.requests': queue(sizeOfBatch, (input, sink) => clients(input).requests(input, sink)),
     },
   };
 }

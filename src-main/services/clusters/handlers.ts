@@ -13,6 +13,7 @@ import { pluginOutput } from '#remote/kubernetes/plugin-output.ts';
 import { sshHosts } from '#remote/ssh/ssh-hosts.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import { latest, queue, sizeOfSmall } from '../session/stream.ts';
 import type { ClustersService } from './clusters.ts';
 import { connectedClients } from './connected-clients.ts';
 import { inspectEngine } from './new-cluster.ts';
@@ -126,37 +127,26 @@ export function clusterHandlers(clusters: ClustersService): FeatureHandlers<`${P
       },
     },
     streams: {
-      'clusters.follow': {
-        mode: 'latest',
-        open: (_, sink) => clusters.follow((list) => sink.push(list)),
-      },
-      'clusters.clientAccess': {
-        mode: 'queue',
-        async open({ clusterId, node }, sink) {
-          const { narrowToMember, openClientAccess } = await import('./client-access.ts');
-          const cluster = clusters.get(clusterId);
-          const settings =
-            node === undefined ? cluster.connectionSettings() : await narrowToMember(cluster, node);
-          return openClientAccess(settings, sink);
-        },
-      },
-      'secrets.follow': {
-        mode: 'latest',
-        open: ({ passive }, sink) => clusters.secrets.follow((state) => sink.push(state), passive),
-      },
-      'kubernetes.plugins': {
-        mode: 'latest',
-        open: (_, sink) => pluginOutput.follow((running) => sink.push(running)),
-      },
-      'ssh.questions': {
-        mode: 'latest',
-        open: (_, sink) => clusters.ssh.questions.follow((questions) => sink.push(questions)),
-      },
-      'cluster.overview': {
-        mode: 'latest',
-        open: ({ clusterId }, sink) =>
-          clusters.connection(clusterId).follow((view) => sink.push(view)),
-      },
+      'clusters.follow': latest((_, sink) => clusters.follow((list) => sink.push(list))),
+      'clusters.clientAccess': queue(sizeOfSmall, async ({ clusterId, node }, sink) => {
+        const { narrowToMember, openClientAccess } = await import('./client-access.ts');
+        const cluster = clusters.get(clusterId);
+        const settings =
+          node === undefined ? cluster.connectionSettings() : await narrowToMember(cluster, node);
+        return openClientAccess(settings, sink);
+      }),
+      'secrets.follow': latest(({ passive }, sink) =>
+        clusters.secrets.follow((state) => sink.push(state), passive),
+      ),
+      'kubernetes.plugins': latest((_, sink) =>
+        pluginOutput.follow((running) => sink.push(running)),
+      ),
+      'ssh.questions': latest((_, sink) =>
+        clusters.ssh.questions.follow((questions) => sink.push(questions)),
+      ),
+      'cluster.overview': latest(({ clusterId }, sink) =>
+        clusters.connection(clusterId).follow((view) => sink.push(view)),
+      ),
     },
   };
 }

@@ -1,6 +1,7 @@
 import type { AppCommand } from '#contract/app/app.ts';
 import { SNAPSHOT_CALLS, SNAPSHOT_STREAMS } from '#contract/snapshots/snapshots.ts';
 import { done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import { latest } from '../session/stream.ts';
 import type { OpenedSnapshots } from './opened-snapshots.ts';
 
 export function snapshotHandlers(
@@ -27,20 +28,17 @@ export function snapshotHandlers(
       'snapshots.cancelUpload': ({ id }) => done(snapshots.uploads.discard(id)),
     },
     streams: {
-      'snapshots.load': {
-        mode: 'latest',
-        open(input, sink) {
-          const controller = new AbortController();
-          open(input, controller.signal, (progress) => sink.push(progress)).then(
-            (cluster) => {
-              sink.push({ phase: 'opened', cluster });
-              sink.end();
-            },
-            (error: unknown) => sink.end(error),
-          );
-          return { dispose: () => controller.abort() };
-        },
-      },
+      'snapshots.load': latest((input, sink) => {
+        const controller = new AbortController();
+        open(input, controller.signal, (progress) => sink.push(progress)).then(
+          (cluster) => {
+            sink.push({ phase: 'opened', cluster });
+            sink.end();
+          },
+          (error: unknown) => sink.end(error),
+        );
+        return { dispose: () => controller.abort() };
+      }),
     },
   };
 }

@@ -1,5 +1,9 @@
-import type { CompareRows, CompareSide } from '#contract/compare/compare.ts';
-import { COMPARE_CALLS, COMPARE_STREAMS } from '#contract/compare/compare.ts';
+import {
+  COMPARE_CALLS,
+  COMPARE_STREAMS,
+  type CompareRows,
+  type CompareSide,
+} from '#contract/compare/compare.ts';
 import { isUnreliable, type SnapshotInfo } from '#contract/snapshots/info.ts';
 import type { StreamParsed } from '#contract/streams.ts';
 import { compareMessage } from '#messages/compare.ts';
@@ -14,6 +18,7 @@ import { markPartial } from '../keys/unreadable-keys.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
+import { latest, queue } from '../session/stream.ts';
 import { failure } from '../shared/errors.ts';
 import { leaseToHex } from '../shared/ids.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
@@ -61,60 +66,50 @@ export function compareHandlers(
       'compare.applyCheck': (input, { signal }) => comparison(input).checkApply(input, signal),
     },
     streams: {
-      'compare.run': {
-        mode: 'latest',
-        open: ({ left, right, inherits, ...extent }, sink) => {
-          const started = new Comparison({ left: sideOf(left), right: sideOf(right) }, extent);
-          const inherited = inherits && open.get(inherits.id)?.selectedNames(inherits.selection);
-          open.set(started.id, started);
-          started
-            .run((progress) => sink.push(progress), inherited)
-            .catch((error: unknown) => sink.end(error));
-          return {
-            dispose: () => {
-              open.delete(started.id);
-              started.close();
-            },
-          };
-        },
-      },
-      'compare.apply': {
-        mode: 'latest',
-        open: async (input, sink) => {
-          const { clusterId, to, rules, stays } = input;
-          const compared = comparison(input);
-          const [source, target] = [compared.sides[otherSide(to)], compared.sides[to]];
-          // The dispatcher has checked the protections of `clusterId`, so no other cluster may be written.
-          if (target.clusterId !== clusterId || target.revision !== 0) {
-            throw failure('InvalidArgument', compareMessage('wrongTarget'));
-          }
-          if (rules?.delete) {
-            await requireAbsent(connection(source), source.prefix, compared.deletions(input));
-          }
-          const work = {
-            prefix: target.prefix,
-            revision: await compared.confirmedRevision(to),
-            source: { name: source.name, prefix: source.prefix, revision: source.revision },
-          };
-          return cluster(input).bulk.runChanges({ work, stays }, compared.changes(input), sink);
-        },
-      },
-      'compare.obstacles': {
-        mode: 'latest',
-        open: async (input, sink) => {
-          const of = connection(input);
-          const store = 'storeKeys' in of ? await of.keyStore() : etcdSource(of.etcd);
-          return pausable(sink, (signal) => findObstacles(store, input.scope, signal));
-        },
-      },
-      'compare.rows': {
-        mode: 'queue',
-        sizeOf: ({ rows }) => ({
+      'compare.run': latest(({ left, right, inherits, ...extent }, sink) => {
+        const started = new Comparison({ left: sideOf(left), right: sideOf(right) }, extent);
+        const inherited = inherits && open.get(inherits.id)?.selectedNames(inherits.selection);
+        open.set(started.id, started);
+        started
+          .run((progress) => sink.push(progress), inherited)
+          .catch((error: unknown) => sink.end(error));
+        return {
+          dispose: () => {
+            open.delete(started.id);
+            started.close();
+          },
+        };
+      }),
+      'compare.apply': latest(async (input, sink) => {
+        const { clusterId, to, rules, stays } = input;
+        const compared = comparison(input);
+        const [source, target] = [compared.sides[otherSide(to)], compared.sides[to]];
+        // The dispatcher has checked the protections of `clusterId`, so no other cluster may be written.
+        if (target.clusterId !== clusterId || target.revision !== 0) {
+          throw failure('InvalidArgument', compareMessage('wrongTarget'));
+        }
+        if (rules?.delete) {
+          await requireAbsent(connection(source), source.prefix, compared.deletions(input));
+        }
+        const work = {
+          prefix: target.prefix,
+          revision: await compared.confirmedRevision(to),
+          source: { name: source.name, prefix: source.prefix, revision: source.revision },
+        };
+        return cluster(input).bulk.runChanges({ work, stays }, compared.changes(input), sink);
+      }),
+      'compare.obstacles': latest(async (input, sink) => {
+        const of = connection(input);
+        const store = 'storeKeys' in of ? await of.keyStore() : etcdSource(of.etcd);
+        return pausable(sink, (signal) => findObstacles(store, input.scope, signal));
+      }),
+      'compare.rows': queue(
+        ({ rows }) => ({
           count: rows.length,
           bytes: rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0),
         }),
-        open: (input, sink) => pausable(sink, (signal) => rowsOf(connection(input), input, signal)),
-      },
+        (input, sink) => pausable(sink, (signal) => rowsOf(connection(input), input, signal)),
+      ),
     },
   };
 }

@@ -1,5 +1,6 @@
 import { DATABASE_CALLS, DATABASE_STREAMS } from '#contract/database/database.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { latest } from '../session/stream.ts';
 import type { DatabaseInspector } from './database.ts';
 
 export function databaseHandlers(
@@ -12,10 +13,7 @@ export function databaseHandlers(
         cluster({ clusterId }).database.samplesAfter(afterMs),
     },
     streams: {
-      'database.follow': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).database.follow(sink),
-      },
+      'database.follow': latest((input, sink) => cluster(input).database.follow(sink)),
     },
   };
 }

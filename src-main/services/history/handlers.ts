@@ -3,6 +3,7 @@ import type { BulkOperations } from '../keys/bulk/bulk-operations.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
+import { latest } from '../session/stream.ts';
 import type { ClusterAccess } from '../users/access.ts';
 import { readEntry } from './changed-keys.ts';
 import { readValues } from './entry.ts';
@@ -60,29 +61,24 @@ export function historyHandlers(
         (await knownTimes(input)).revisionsAt(input.timesMs, input.acceptsLater),
     },
     streams: {
-      'history.revertCheck': {
-        mode: 'latest',
-        open: (input, sink) =>
-          pausable(sink, (signal) => {
-            const target = cluster(input);
-            return checkRevert(target, input, target.previewed, signal, target.access);
-          }),
-      },
-      'history.revert': {
-        mode: 'latest',
-        open: (input, sink) => {
+      'history.revertCheck': latest((input, sink) =>
+        pausable(sink, (signal) => {
           const target = cluster(input);
-          const { revision, selection = [{ revision }], spans = [], checkedAt, stays } = input;
-          const { prefix } = input.filter;
-          const oldest = selection.reduce((min, one) => Math.min(min, one.revision), revision);
-          const before = spans.reduce((min, { after }) => Math.min(min, after), oldest - 1);
-          const source = { name: target.name, prefix, revision: before };
-          const revertCount = selection.length > 1 ? selection.length : undefined;
-          const work = { prefix, revision: checkedAt, source, reverts: revision, revertCount };
-          const changes = revertChanges(target, input, target.previewed, target.access);
-          return target.bulk.runChanges({ work, stays }, changes, sink);
-        },
-      },
+          return checkRevert(target, input, target.previewed, signal, target.access);
+        }),
+      ),
+      'history.revert': latest((input, sink) => {
+        const target = cluster(input);
+        const { revision, selection = [{ revision }], spans = [], checkedAt, stays } = input;
+        const { prefix } = input.filter;
+        const oldest = selection.reduce((min, one) => Math.min(min, one.revision), revision);
+        const before = spans.reduce((min, { after }) => Math.min(min, after), oldest - 1);
+        const source = { name: target.name, prefix, revision: before };
+        const revertCount = selection.length > 1 ? selection.length : undefined;
+        const work = { prefix, revision: checkedAt, source, reverts: revision, revertCount };
+        const changes = revertChanges(target, input, target.previewed, target.access);
+        return target.bulk.runChanges({ work, stays }, changes, sink);
+      }),
     },
   };
 }

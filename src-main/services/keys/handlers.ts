@@ -10,6 +10,7 @@ import { KEY_TXN_CALLS } from '#contract/keys/txn.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { latest, queue } from '../session/stream.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import { type EditCluster, editKey, removeKeys } from './key-edit.ts';
 import { countFolders, keyLevel } from './key-level.ts';
@@ -122,25 +123,16 @@ export function keyHandlers(
         keyDeletions(etcd(input), input, { signal, policy: replayPolicy(input) }, clock(input)),
     },
     streams: {
-      'keys.follow': {
-        mode: 'latest',
-        open: (input, sink) => new KeyFollower(etcd(input), input.spans, sink, clock(input)),
-      },
-      'keys.scan': {
-        mode: 'queue',
-        sizeOf: sizeOfScan,
-        open: (input, sink) => openScan(connection(input), input, sink),
-      },
-      'keys.search': {
-        mode: 'queue',
-        sizeOf: sizeOfSearch,
-        open: (input, sink) => openSearch(reader(input), input, sink, connection(input)),
-      },
-      'keys.sort': {
-        mode: 'queue',
-        sizeOf: sizeOfSearch,
-        open: (input, sink) => openSearch(reader(input), input, sink, connection(input)),
-      },
+      'keys.follow': latest(
+        (input, sink) => new KeyFollower(etcd(input), input.spans, sink, clock(input)),
+      ),
+      'keys.scan': queue(sizeOfScan, (input, sink) => openScan(connection(input), input, sink)),
+      'keys.search': queue(sizeOfSearch, (input, sink) =>
+        openSearch(reader(input), input, sink, connection(input)),
+      ),
+      'keys.sort': queue(sizeOfSearch, (input, sink) =>
+        openSearch(reader(input), input, sink, connection(input)),
+      ),
     },
   };
 }

@@ -11,6 +11,7 @@ import { type OpenCopy, replayPolicy } from '../keys/revisions/replay-policy.ts'
 import { readerOf } from '../keys/stale-reads.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
+import { latest, queue } from '../session/stream.ts';
 import type { KeyHolder } from './read-object.ts';
 import type { StoreFinder, StoreSource } from './store-finder.ts';
 
@@ -32,32 +33,28 @@ export function kubernetesStoreHandlers(
       'kubernetesStore.find': (input) => cluster(input).kubernetes.find(),
     },
     streams: {
-      'kubernetesStore.inventory': {
-        mode: 'latest',
-        open: (input, sink) => {
-          const source = cluster(input);
-          return pausable(sink, async function* (signal) {
-            const { takeInventory } = await import('./inventory.ts');
-            const { storage } = await source.equipped();
-            const inventory = await takeInventory(source, input.store, {
-              isPaced: can(source.description, 'live'),
-              clock: source.times.clock,
-              signal,
-              policy: replayPolicy(input, storage),
-              onProgress: (progress) => sink.push({ kind: 'progress', progress }),
-            });
-            yield { kind: 'done', inventory } as const;
+      'kubernetesStore.inventory': latest((input, sink) => {
+        const source = cluster(input);
+        return pausable(sink, async function* (signal) {
+          const { takeInventory } = await import('./inventory.ts');
+          const { storage } = await source.equipped();
+          const inventory = await takeInventory(source, input.store, {
+            isPaced: can(source.description, 'live'),
+            clock: source.times.clock,
+            signal,
+            policy: replayPolicy(input, storage),
+            onProgress: (progress) => sink.push({ kind: 'progress', progress }),
           });
-        },
-      },
-      'kubernetesStore.manifests': {
-        mode: 'queue',
-        sizeOf: (item) => ({ count: 1, bytes: item.kind === 'chunk' ? 2 * item.text.length : 0 }),
-        open: (input, sink) => {
+          yield { kind: 'done', inventory } as const;
+        });
+      }),
+      'kubernetesStore.manifests': queue(
+        (item) => ({ count: 1, bytes: item.kind === 'chunk' ? 2 * item.text.length : 0 }),
+        (input, sink) => {
           const source = cluster(input);
           return pausable(sink, (signal) => exportManifests(source, input, signal));
         },
-      },
+      ),
     },
   };
 }

@@ -1,6 +1,7 @@
 import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
 import { LEASE_CALLS, LEASE_STREAMS } from '#contract/leases/leases.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { latest, queue } from '../session/stream.ts';
 import { sizeOfLeaseChange } from './lease-feed.ts';
 import { sizeOfLease } from './lease-list.ts';
 import type { LeaseUsers } from './lease-users.ts';
@@ -37,37 +38,21 @@ export function leaseHandlers(
       'leases.look': (input) => cluster(input).leases.refreshLeases(input),
     },
     streams: {
-      'leases.follow': {
-        mode: 'queue',
-        sizeOf: sizeOfLeaseChange,
-        open: (input, sink) => cluster(input).leases.follow(sink, input),
-      },
-      'leases.list': {
-        mode: 'queue',
-        sizeOf: sizeOfLease,
-        open: (input, sink) => cluster(input).leases.list(input.prefix, sink),
-      },
-      'leases.count': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).leases.count(sink),
-      },
-      'leases.locks': {
-        mode: 'latest',
-        open: (input, sink) => {
-          const { leases, clients, description } = cluster(input);
-          const hasClients = can(description, 'clients') && can(description, 'live');
-          const followUsers = hasClients ? () => clients.followLeaseUsers() : undefined;
-          return leases.locks(sink, input, followUsers);
-        },
-      },
-      'leases.search': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).leases.search(input, sink),
-      },
-      'leases.orphans': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).leases.orphans(sink),
-      },
+      'leases.follow': queue(sizeOfLeaseChange, (input, sink) =>
+        cluster(input).leases.follow(sink, input),
+      ),
+      'leases.list': queue(sizeOfLease, (input, sink) =>
+        cluster(input).leases.list(input.prefix, sink),
+      ),
+      'leases.count': latest((input, sink) => cluster(input).leases.count(sink)),
+      'leases.locks': latest((input, sink) => {
+        const { leases, clients, description } = cluster(input);
+        const hasClients = can(description, 'clients') && can(description, 'live');
+        const followUsers = hasClients ? () => clients.followLeaseUsers() : undefined;
+        return leases.locks(sink, input, followUsers);
+      }),
+      'leases.search': latest((input, sink) => cluster(input).leases.search(input, sink)),
+      'leases.orphans': latest((input, sink) => cluster(input).leases.orphans(sink)),
     },
   };
 }

@@ -1,6 +1,7 @@
 import { LOG_CALLS, LOG_STREAMS } from '#contract/logs/logs.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
+import { queue } from '../session/stream.ts';
 import { LogFollower, sizeOfLogLines } from './logs.ts';
 
 export function logHandlers(
@@ -13,11 +14,10 @@ export function logHandlers(
         supervisor(input).logs(input.node).older(input.beforeSeq, input.limit),
     },
     streams: {
-      'logs.follow': {
-        mode: 'queue',
-        sizeOf: sizeOfLogLines,
-        open: ({ clusterId, tail }, sink) => new LogFollower(supervisor({ clusterId }), tail, sink),
-      },
+      'logs.follow': queue(
+        sizeOfLogLines,
+        ({ clusterId, tail }, sink) => new LogFollower(supervisor({ clusterId }), tail, sink),
+      ),
     },
   };
 }

@@ -8,6 +8,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { unsupported } from '../session/protection.ts';
+import { latest } from '../session/stream.ts';
 import type { Login } from '../users/users.ts';
 import { followReads } from './consistency.ts';
 import type { RaftInspector } from './raft.ts';
@@ -39,18 +40,11 @@ export function raftHandlers(
         ),
     },
     streams: {
-      'raft.follow': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).raft.follow(sink),
-      },
-      'faults.follow': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).raft.faults.follow(sink),
-      },
-      'consistency.follow': {
-        mode: 'latest',
-        open: ({ clusterId, key }, sink) => followReads(cluster({ clusterId }), key, sink),
-      },
+      'raft.follow': latest((input, sink) => cluster(input).raft.follow(sink)),
+      'faults.follow': latest((input, sink) => cluster(input).raft.faults.follow(sink)),
+      'consistency.follow': latest(({ clusterId, key }, sink) =>
+        followReads(cluster({ clusterId }), key, sink),
+      ),
     },
   };
 }

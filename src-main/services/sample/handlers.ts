@@ -1,5 +1,6 @@
 import { SAMPLE_CALLS, SAMPLE_STREAMS } from '#contract/sample/sample.ts';
 import { done, type FeatureHandlers } from '../session/feature-handlers.ts';
+import { latest } from '../session/stream.ts';
 import type { SampleApplications } from './applications.ts';
 
 export function sampleHandlers(samples: SampleApplications): FeatureHandlers<`sample.${string}`> {
@@ -10,10 +11,7 @@ export function sampleHandlers(samples: SampleApplications): FeatureHandlers<`sa
       'sample.stop': ({ clusterId }) => samples.of(clusterId).stop(),
     },
     streams: {
-      'sample.follow': {
-        mode: 'latest',
-        open: (_input, sink) => samples.follow((statuses) => sink.push(statuses)),
-      },
+      'sample.follow': latest((_input, sink) => samples.follow((statuses) => sink.push(statuses))),
     },
   };
 }

@@ -21,6 +21,7 @@ import {
   type StreamMode,
   type StreamSink,
   type StreamSource,
+  sizeOfSmall,
 } from './stream.ts';
 
 export interface CallContext extends Confirmed {
@@ -246,7 +247,7 @@ export class Session implements Disposable {
     const stream: OutgoingStream = new OutgoingStream({
       id: frame.id,
       mode: handler.mode,
-      sizeOf: (item) => handler.sizeOf?.(item as StreamItem<StreamName>) ?? { count: 1, bytes: 0 },
+      sizeOf: (item) => handler.sizeOf?.(item as StreamItem<StreamName>) ?? sizeOfSmall(),
       credits: frame.credits,
       send: (out) => this.#send(out),
       toError: (error) => ({

@@ -26,6 +26,22 @@ export interface ItemSize {
   bytes: number;
 }
 
+/** The size of an item that is too small to be worth measuring. */
+export const sizeOfSmall = (): ItemSize => ({ count: 1, bytes: 0 });
+
+/** Returns the handler of a stream whose items are complete states. */
+export function latest<Open>(open: Open): { mode: StreamMode; open: Open } {
+  return { mode: 'latest', open };
+}
+
+/** Returns the handler of a stream that sends every item. */
+export function queue<Item, Open>(
+  sizeOf: (item: Item) => ItemSize,
+  open: Open,
+): { mode: StreamMode; sizeOf: (item: Item) => ItemSize; open: Open } {
+  return { mode: 'queue', sizeOf, open };
+}
+
 /** The bytes that one stream may queue beyond its credits. STREAM_QUEUE_ITEMS limits the number of items. */
 const MAX_QUEUE_BYTES = 16 * 1024 * 1024;
 /** Limits one frame, so that a burst blocks neither the socket nor the renderer for long. */
@@ -43,14 +59,19 @@ interface Entry {
   size: ItemSize;
 }
 
+interface OutgoingStreamOptions {
+  id: number;
+  mode: StreamMode;
+  sizeOf: (item: unknown) => ItemSize;
+  credits: number;
+  send: (frame: ServerFrame) => void;
+  toError: (error: unknown) => ContractError;
+  onEnd: () => void;
+}
+
 /** The sending side of one stream. It queues items until the client grants a credit for the next batch. */
 export class OutgoingStream implements StreamSink<unknown>, Disposable {
-  readonly #id: number;
-  readonly #mode: StreamMode;
-  readonly #sizeOf: (item: unknown) => ItemSize;
-  readonly #send: (frame: ServerFrame) => void;
-  readonly #toError: (error: unknown) => ContractError;
-  readonly #onEnd: () => void;
+  readonly #options: OutgoingStreamOptions;
   #source: StreamSource | null = null;
   #queue: Entry[] = [];
   #count = 0;
@@ -62,22 +83,9 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
   #closed = false;
   #flushing = false;
 
-  constructor(options: {
-    id: number;
-    mode: StreamMode;
-    sizeOf: (item: unknown) => ItemSize;
-    credits: number;
-    send: (frame: ServerFrame) => void;
-    toError: (error: unknown) => ContractError;
-    onEnd: () => void;
-  }) {
-    this.#id = options.id;
-    this.#mode = options.mode;
-    this.#sizeOf = options.sizeOf;
+  constructor(options: OutgoingStreamOptions) {
+    this.#options = options;
     this.#credits = Math.min(options.credits, MAX_CREDITS);
-    this.#send = options.send;
-    this.#toError = options.toError;
-    this.#onEnd = options.onEnd;
   }
 
   /** Attaches the source, or disposes of it if the stream has closed in the meantime. */
@@ -92,18 +100,18 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
 
   push(item: unknown): void {
     if (this.#closed || this.#ending !== null) return;
-    if (this.#mode === 'latest') this.#clearQueue();
-    const size = this.#sizeOf(item);
+    if (this.#options.mode === 'latest') this.#clearQueue();
+    const size = this.#options.sizeOf(item);
     this.#queue.push({ item, size });
     this.#count += size.count;
     this.#bytes += size.bytes;
-    if (this.#mode === 'queue') this.#checkLimit();
+    if (this.#options.mode === 'queue') this.#checkLimit();
     this.#flushSoon();
   }
 
   end(error?: unknown): void {
     if (this.#closed || this.#ending !== null) return;
-    this.#ending = error === undefined ? {} : { error: this.#toError(error) };
+    this.#ending = error === undefined ? {} : { error: this.#options.toError(error) };
     this.#releaseSource();
     this.#flushSoon();
   }
@@ -144,14 +152,18 @@ export class OutgoingStream implements StreamSink<unknown>, Disposable {
   #flush(): void {
     while (!this.#closed && this.#credits > 0 && this.#queue.length > 0) {
       this.#credits -= 1;
-      this.#send({ t: 'items', id: this.#id, items: this.#takeBatch() });
+      this.#options.send({ t: 'items', id: this.#options.id, items: this.#takeBatch() });
     }
     if (this.#closed) return;
     if (this.#ending !== null && this.#queue.length === 0) {
       const { error } = this.#ending;
       this.#closed = true;
-      this.#send({ t: 'end', id: this.#id, ...(error === undefined ? {} : { error }) });
-      this.#onEnd();
+      this.#options.send({
+        t: 'end',
+        id: this.#options.id,
+        ...(error === undefined ? {} : { error }),
+      });
+      this.#options.onEnd();
       return;
     }
     const isLow = this.#count <= STREAM_QUEUE_ITEMS / 2 && this.#bytes <= MAX_QUEUE_BYTES / 2;

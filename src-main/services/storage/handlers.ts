@@ -3,6 +3,7 @@ import type { EtcdConnection } from '#remote/connection.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../session/feature-handlers.ts';
 import { pausable } from '../session/pausable.ts';
+import { latest, queue, sizeOfSmall } from '../session/stream.ts';
 import { isCompactedByKubernetes } from './kubernetes-compaction.ts';
 import { planReclaim, reclaim } from './reclaim.ts';
 import { openSnapshot, sizeOfSnapshotItem } from './snapshot-download.ts';
@@ -43,34 +44,19 @@ export function storageHandlers(
       'storage.hashes': (input, context) => compareHashes(cluster(input), context),
     },
     streams: {
-      'storage.follow': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).storage.follow(sink),
-      },
-      'storage.scanUsage': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).storage.usage.open(input, sink),
-      },
-      'storage.sampleWrites': {
-        mode: 'latest',
-        open: (input, sink) => {
-          const { writes } = cluster(input).storage;
-          return pausable(sink, (signal) => writes.sample(input.durationMs, signal));
-        },
-      },
-      'storage.reclaim': {
-        mode: 'queue',
-        open: (input, sink) => {
-          const { storage } = cluster(input);
-          return pausable(sink, () => reclaim(storage, input));
-        },
-      },
-      'storage.snapshot': {
-        mode: 'queue',
-        sizeOf: sizeOfSnapshotItem,
-        open: ({ clusterId, node, ...checks }, sink) =>
-          openSnapshot(cluster({ clusterId }), node, sink, checks),
-      },
+      'storage.follow': latest((input, sink) => cluster(input).storage.follow(sink)),
+      'storage.scanUsage': latest((input, sink) => cluster(input).storage.usage.open(input, sink)),
+      'storage.sampleWrites': latest((input, sink) => {
+        const { writes } = cluster(input).storage;
+        return pausable(sink, (signal) => writes.sample(input.durationMs, signal));
+      }),
+      'storage.reclaim': queue(sizeOfSmall, (input, sink) => {
+        const { storage } = cluster(input);
+        return pausable(sink, () => reclaim(storage, input));
+      }),
+      'storage.snapshot': queue(sizeOfSnapshotItem, ({ clusterId, node, ...checks }, sink) =>
+        openSnapshot(cluster({ clusterId }), node, sink, checks),
+      ),
     },
   };
 }

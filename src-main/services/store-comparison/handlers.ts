@@ -1,10 +1,11 @@
 import { EXPERIMENT_STREAMS } from '#contract/store-comparison/experiments.ts';
-import type { ComparisonTopic } from '#contract/store-comparison/topics.ts';
 import {
+  type ComparisonTopic,
   STORE_COMPARISON_CALLS,
   STORE_COMPARISON_STREAMS,
 } from '#contract/store-comparison/topics.ts';
 import type { FeatureHandlers } from '../session/feature-handlers.ts';
+import { latest, queue, sizeOfSmall } from '../session/stream.ts';
 import type { Experiments } from './experiments/service.ts';
 import type { OwnNotes } from './own-notes.ts';
 
@@ -26,14 +27,10 @@ export function storeComparisonHandlers({
       'storeComparison.setNote': (input) => ownNotes.set(input),
     },
     streams: {
-      'storeComparison.followNotes': {
-        mode: 'latest',
-        open: (_, sink) => ownNotes.follow((all) => sink.push(all)),
-      },
-      'storeComparison.runExperiment': {
-        mode: 'queue',
-        open: (input, sink) => experiments.open(input, sink),
-      },
+      'storeComparison.followNotes': latest((_, sink) => ownNotes.follow((all) => sink.push(all))),
+      'storeComparison.runExperiment': queue(sizeOfSmall, (input, sink) =>
+        experiments.open(input, sink),
+      ),
     },
   };
 }

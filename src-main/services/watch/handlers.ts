@@ -7,7 +7,7 @@ import { toRange } from '../keys/keys.ts';
 import type { LeaseInspector } from '../leases/leases.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import type { ClusterLookup, FeatureHandlers } from '../session/feature-handlers.ts';
-import type { StreamSink } from '../session/stream.ts';
+import { latest, queue, type StreamSink } from '../session/stream.ts';
 import type { ClusterAccess } from '../users/access.ts';
 import { openGuarded } from './guarded-watch.ts';
 import { readEvidence } from './history-evidence.ts';
@@ -44,29 +44,25 @@ export function watchHandlers(
       },
     },
     streams: {
-      'watch.wait': { mode: 'latest', open: (input) => clusterOf(input).monitor.use() },
-      'watch.open': {
-        mode: 'queue',
-        sizeOf: sizeOfWatchItem,
-        open: (input, sink) => {
-          const cluster = clusterOf(input);
-          const register = (watch: OpenWatch) => {
-            if (input.progress) reporting.set(watch, input.clusterId);
-            return {
-              pause: () => watch.pause?.(),
-              resume: () => watch.resume?.(),
-              dispose() {
-                reporting.delete(watch);
-                watch.dispose();
-              },
-            };
+      'watch.wait': latest((input) => clusterOf(input).monitor.use()),
+      'watch.open': queue(sizeOfWatchItem, (input, sink) => {
+        const cluster = clusterOf(input);
+        const register = (watch: OpenWatch) => {
+          if (input.progress) reporting.set(watch, input.clusterId);
+          return {
+            pause: () => watch.pause?.(),
+            resume: () => watch.resume?.(),
+            dispose() {
+              reporting.delete(watch);
+              watch.dispose();
+            },
           };
-          const open = (part: Input, partSink: Sink) => openRange(cluster, part, partSink);
-          if (!input.acceptsReadable) return register(open(input, sink));
-          const sources = { access: cluster.access, clock: cluster.times.clock, open };
-          return PermittedWatch.open(sources, input, sink).then(register);
-        },
-      },
+        };
+        const open = (part: Input, partSink: Sink) => openRange(cluster, part, partSink);
+        if (!input.acceptsReadable) return register(open(input, sink));
+        const sources = { access: cluster.access, clock: cluster.times.clock, open };
+        return PermittedWatch.open(sources, input, sink).then(register);
+      }),
     },
   };
 }

@@ -4,6 +4,7 @@ import { KEY_BULK_CALLS, KEY_BULK_STREAMS } from '#contract/keys/bulk.ts';
 import { KEY_OPERATION_CALLS, KEY_OPERATION_STREAMS } from '#contract/keys/operations.ts';
 import { KEY_TRANSFER_CALLS, KEY_TRANSFER_STREAMS } from '#contract/keys/transfer.ts';
 import { type ClusterLookup, done, type FeatureHandlers } from '../../session/feature-handlers.ts';
+import { latest, queue } from '../../session/stream.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { type OpenCopy, type ReplayPolicy, replayPolicy } from '../revisions/replay-policy.ts';
 import type { KeySource } from '../stale-reads.ts';
@@ -64,49 +65,35 @@ export function bulkHandlers(
       'keys.forget': (input) => done(cluster(input).bulk.dismiss(input.id)),
     },
     streams: {
-      'keys.export': {
-        mode: 'queue',
-        sizeOf: sizeOfExport,
-        open: ({ clusterId, ...input }, sink) => openExport(connection({ clusterId }), input, sink),
-      },
-      'keys.importCheck': {
-        mode: 'latest',
-        open: ({ clusterId, ...input }, sink) =>
-          cluster({ clusterId }).bulk.checkImport(input, sink),
-      },
-      'keys.importRun': {
-        mode: 'latest',
-        open: ({ clusterId, ...input }, sink) => cluster({ clusterId }).bulk.runImport(input, sink),
-      },
-      'keys.bulkCheck': {
-        mode: 'latest',
-        open: ({ clusterId, ...input }, sink) => cluster({ clusterId }).bulk.check(input, sink),
-      },
-      'keys.bulkRun': {
-        mode: 'latest',
-        open: ({ clusterId, ...input }, sink) => cluster({ clusterId }).bulk.run(input, sink),
-      },
-      'keys.bulkUndo': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).bulk.undo(input, sink, undoPolicy(input)),
-      },
-      'keys.undoDownload': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).bulk.downloads.follow(input.id, sink),
-      },
-      'keys.resume': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).bulk.resume(input, sink, undoPolicy(input)),
-      },
-      'keys.operations': {
-        mode: 'latest',
-        open: (input, sink) => cluster(input).bulk.follow(sink),
-      },
-      'keys.skipped': {
-        mode: 'queue',
-        sizeOf: (page) => ({ count: page.length, bytes: 0 }),
-        open: ({ clusterId, id }, sink) => cluster({ clusterId }).bulk.skippedKeys(id, sink),
-      },
+      'keys.export': queue(sizeOfExport, ({ clusterId, ...input }, sink) =>
+        openExport(connection({ clusterId }), input, sink),
+      ),
+      'keys.importCheck': latest(({ clusterId, ...input }, sink) =>
+        cluster({ clusterId }).bulk.checkImport(input, sink),
+      ),
+      'keys.importRun': latest(({ clusterId, ...input }, sink) =>
+        cluster({ clusterId }).bulk.runImport(input, sink),
+      ),
+      'keys.bulkCheck': latest(({ clusterId, ...input }, sink) =>
+        cluster({ clusterId }).bulk.check(input, sink),
+      ),
+      'keys.bulkRun': latest(({ clusterId, ...input }, sink) =>
+        cluster({ clusterId }).bulk.run(input, sink),
+      ),
+      'keys.bulkUndo': latest((input, sink) =>
+        cluster(input).bulk.undo(input, sink, undoPolicy(input)),
+      ),
+      'keys.undoDownload': latest((input, sink) =>
+        cluster(input).bulk.downloads.follow(input.id, sink),
+      ),
+      'keys.resume': latest((input, sink) =>
+        cluster(input).bulk.resume(input, sink, undoPolicy(input)),
+      ),
+      'keys.operations': latest((input, sink) => cluster(input).bulk.follow(sink)),
+      'keys.skipped': queue(
+        (page) => ({ count: page.length, bytes: 0 }),
+        ({ clusterId, id }, sink) => cluster({ clusterId }).bulk.skippedKeys(id, sink),
+      ),
     },
   };
 }

@@ -1,5 +1,6 @@
 import { SCENARIO_CALLS, SCENARIO_STREAMS } from '#contract/raft/scenarios.ts';
 import type { ClusterLookup, FeatureHandlers } from '../../session/feature-handlers.ts';
+import { latest } from '../../session/stream.ts';
 import type { ScenarioService } from './service.ts';
 import type { ScenarioCluster } from './stage.ts';
 
@@ -21,10 +22,9 @@ export function scenarioHandlers(
       },
     },
     streams: {
-      'scenarios.play': {
-        mode: 'latest',
-        open: (input, sink) => scenarios.play(cluster(input), input.scenario, sink),
-      },
+      'scenarios.play': latest((input, sink) =>
+        scenarios.play(cluster(input), input.scenario, sink),
+      ),
     },
   };
 }

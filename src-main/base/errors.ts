@@ -66,6 +66,14 @@ export function systemErrorCode(error: unknown): string | undefined {
   return isSystemError && typeof error.code === 'string' ? error.code : undefined;
 }
 
+/** Returns a handler for a promise's `catch` that turns a missing file into `fallback`, and rethrows any other error. */
+export function ifMissing<const T>(fallback: T): (error: unknown) => T {
+  return (error) => {
+    if (systemErrorCode(error) === 'ENOENT') return fallback;
+    throw error;
+  };
+}
+
 /** Returns whether a write failed for lack of space, or on a quota or a file size limit. */
 export function isDiskFull(error: unknown): boolean {
   return ['ENOSPC', 'EDQUOT', 'EFBIG'].includes(systemErrorCode(error) ?? '');

@@ -1,6 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Clock } from '#base/clock.ts';
+import { orElse } from '#base/or-else.ts';
 
 const POLL_MS = 4_000;
 /** Share of one core below which the node is idle. Heartbeats and a few requests use less. */
@@ -75,12 +76,8 @@ function ownCpuMs(): number {
 }
 
 function ownResidentBytes(): number {
-  try {
-    return process.memoryUsage.rss();
-  } catch {
-    // Linux reads it from /proc, which fails without a free file descriptor.
-    return 0;
-  }
+  // Linux reads it from /proc, which fails without a free file descriptor.
+  return orElse(() => process.memoryUsage.rss(), 0);
 }
 
 let gc: (() => void) | undefined;

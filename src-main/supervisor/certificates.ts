@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { systemErrorCode } from '#base/errors.ts';
+import { ifMissing } from '#base/errors.ts';
 import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { discard } from '#base/fs/clean-up.ts';
 import type { CertificateOptions } from '#certificates/certificate.ts';
@@ -169,11 +169,6 @@ async function isUsable(
   return leftMs > RENEWED_BEFORE_MS && namesAuthorityKey && certificate.checkIssued(authority);
 }
 
-export async function readText(file: string): Promise<string | null> {
-  try {
-    return await readFile(file, 'utf8');
-  } catch (error) {
-    if (systemErrorCode(error) === 'ENOENT') return null;
-    throw error;
-  }
+export function readText(file: string): Promise<string | null> {
+  return readFile(file, 'utf8').catch(ifMissing(null));
 }

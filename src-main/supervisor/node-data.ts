@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { access, readdir, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { systemErrorCode } from '#base/errors.ts';
+import { ifMissing } from '#base/errors.ts';
 import { cleanUp, discard } from '#base/fs/clean-up.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
 import { isSecure } from './certificates.ts';
@@ -35,12 +35,8 @@ export async function discardNode(
     for (const path of [nodeDir, dataDir, logFile]) await discard(path);
     return;
   }
-  try {
-    const aside = `${nodeDir}.removed-${Date.now()}`;
-    await retryWhileHeld(() => rename(nodeDir, aside));
-  } catch (error) {
-    if (systemErrorCode(error) !== 'ENOENT') throw error;
-  }
+  const aside = `${nodeDir}.removed-${Date.now()}`;
+  await retryWhileHeld(() => rename(nodeDir, aside)).catch(ifMissing(undefined));
 }
 
 /**
@@ -100,12 +96,8 @@ export async function freeNodeName(clusterDir: string, nodes: NodeDefinition[]):
   for (let i = nodes.length + 1; ; i++) {
     const name = `n${i}`;
     if (taken.has(name)) continue;
-    try {
-      await access(join(clusterDir, 'nodes', name));
-    } catch (error) {
-      if (systemErrorCode(error) === 'ENOENT') return name;
-      throw error;
-    }
+    const exists = await access(join(clusterDir, 'nodes', name)).then(() => true, ifMissing(false));
+    if (!exists) return name;
   }
 }
 

@@ -3,6 +3,7 @@ import { existsSync, type Stats, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { systemErrorCode } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
+import { orElse } from '#base/or-else.ts';
 import { posixWord } from '#common/shell/posix.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import { MARKER_FILE } from './layout.ts';
@@ -27,9 +28,5 @@ export function ownerHint(path: string, error: unknown): Text | undefined {
 }
 
 function statOrUndefined(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
-  }
+  return orElse(() => statSync(path), undefined);
 }

@@ -14,6 +14,7 @@ import {
   controlFiles,
   removeSocketOfKilledNode,
 } from '#base/node-control.ts';
+import { orElse } from '#base/or-else.ts';
 import { LockFile } from '../storage/lock-file.ts';
 import { blockWhile, CONTROL_HANDLERS, respond } from './calls.ts';
 
@@ -76,9 +77,5 @@ function serve(socket: Socket, token: string): void {
 }
 
 function parse(line: string): (ControlRequest & { token: string }) | null {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return null;
-  }
+  return orElse(() => JSON.parse(line), null);
 }

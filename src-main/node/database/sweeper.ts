@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.ts';
+import { fallbackOn } from '#base/errors.ts';
 import type { LastPausedMs } from '#base/lease-pause.ts';
-import { isNodeError } from '../errors.ts';
 import type { ExpiredLease } from '../lease/types.ts';
 import { idOf, numberOf } from './columns.ts';
 import type { Connections } from './connections.ts';
@@ -96,16 +96,14 @@ export class Sweeper {
         'SELECT id, ttl, ceil(extract(epoch FROM now() - expires) * 1000) ' +
         `FROM lease WHERE ending ORDER BY id LIMIT ${MAX_ENDING}`,
     });
+    // A client may have revoked a lease first.
     const revoked = ending.map(([id, ttl, overdueMs]) =>
       revoke({
         id: idOf(id),
         ttl: numberOf(ttl),
         since: 'grant-or-renewal',
         ageMs: numberOf(ttl) * 1_000 + numberOf(overdueMs),
-      }).catch((error: unknown) => {
-        // The client revoked the lease first.
-        if (!isNodeError(error) || error.code !== 'LeaseNotFound') throw error;
-      }),
+      }).catch(fallbackOn('LeaseNotFound', undefined)),
     );
     await Promise.all(revoked);
   }

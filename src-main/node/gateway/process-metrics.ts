@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { orElse } from '#base/or-else.ts';
 import type { MetricsText } from '../metrics/text.ts';
 
 const KIB = 1_024;
@@ -26,18 +27,10 @@ export function maxOpenFiles(): number | undefined {
 }
 
 function numberIn(path: string, pattern: RegExp): number | undefined {
-  try {
-    const found = pattern.exec(readFileSync(path, 'utf8'))?.[1];
-    return found === undefined ? undefined : Number(found);
-  } catch {
-    return undefined;
-  }
+  const found = orElse(() => pattern.exec(readFileSync(path, 'utf8'))?.[1], undefined);
+  return found === undefined ? undefined : Number(found);
 }
 
 function countOpenFds(): number | undefined {
-  try {
-    return readdirSync('/proc/self/fd').length;
-  } catch {
-    return undefined;
-  }
+  return orElse(() => readdirSync('/proc/self/fd').length, undefined);
 }

@@ -1,3 +1,4 @@
+import { succeeds } from '#base/or-else.ts';
 import { parseUrl } from '../config/values.ts';
 
 /**
@@ -6,14 +7,7 @@ import { parseUrl } from '../config/values.ts';
  */
 export function checkPeerUrls(urls: readonly string[]): string[] | undefined {
   if (urls.length === 0) return undefined;
-  const checked: string[] = [];
-  for (const url of urls.map((one) => one.trim())) {
-    try {
-      parseUrl(url);
-    } catch {
-      return undefined;
-    }
-    checked.push(url.replace(/\/$/, ''));
-  }
-  return checked.sort();
+  const trimmed = urls.map((url) => url.trim());
+  if (!trimmed.every((url) => succeeds(() => parseUrl(url)))) return undefined;
+  return trimmed.map((url) => url.replace(/\/$/, '')).sort();
 }

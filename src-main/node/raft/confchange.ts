@@ -1,4 +1,5 @@
 import { CodedError } from '#base/errors.ts';
+import { succeeds } from '#base/or-else.ts';
 import {
   type ConfChange,
   type ConfChangeSingle,
@@ -104,12 +105,7 @@ function simple(config: Configuration, changes: readonly ConfChangeSingle[]): Co
 
 /** Returns false for an invalid change, such as one that names no member or leaves no voter. */
 export function isPossible(config: Configuration, change: ConfChange): boolean {
-  try {
-    applyChange(config, change);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => applyChange(config, change));
 }
 
 export function enterJoint(

@@ -146,10 +146,7 @@ export class SnapshotStore {
     for (let rank = 0, { high } = this.all; rank < high; rank++) {
       const row = this.rowAt(rank, this.revision);
       const lease = row === NO_ROW ? 0n : this.versions.lease(row);
-      if (lease === 0n) continue;
-      const group = groups.get(lease);
-      if (group === undefined) groups.set(lease, [row]);
-      else group.push(row);
+      if (lease !== 0n) groups.getOrInsert(lease, []).push(row);
     }
     return groups;
   }

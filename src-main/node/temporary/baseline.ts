@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
 import { batches } from '#base/batches.ts';
 import { equalBytes, successor } from '#base/bytes.ts';
-import type { CodedError } from '#base/errors.ts';
+import { fallbackOn } from '#base/errors.ts';
 import type { Role, User } from '#proto/etcd/authpb.ts';
 import {
   AlarmRequest_AlarmAction,
@@ -167,9 +167,9 @@ export class Baseline {
   /** Revokes every lease, and grants those of the seed again so that they have their full TTL. */
   async #restoreLeases(saved: Saved['leases']): Promise<void> {
     const revoke = (ID: bigint) =>
-      this.#propose({ $case: 'leaseRevoke', value: { ID } }).catch((error: CodedError) => {
-        if (error.code !== 'LeaseNotFound') throw error;
-      });
+      this.#propose({ $case: 'leaseRevoke', value: { ID } }).catch(
+        fallbackOn('LeaseNotFound', undefined),
+      );
     await inBatches(this.#node.state.leases(), ({ id }) => revoke(id));
     await inBatches([...saved], ([ID, TTL]) =>
       this.#propose({ $case: 'leaseGrant', value: { ID, TTL } }),

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
-import { systemErrorCode } from '#base/errors.ts';
+import { ifMissing } from '#base/errors.ts';
 import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 
 const warningSchema = z.object({ name: z.string(), message: z.string() });
@@ -32,12 +32,8 @@ export async function warningOf(
   series: string,
   backup: string,
 ): Promise<string | undefined> {
-  try {
-    const text = await readFile(fileOf(dataDir, series), 'utf8');
-    const { name, message } = warningSchema.parse(JSON.parse(text));
-    return name === basename(backup) ? message : undefined;
-  } catch (error) {
-    if (systemErrorCode(error) === 'ENOENT') return undefined;
-    throw error;
-  }
+  const text = await readFile(fileOf(dataDir, series), 'utf8').catch(ifMissing(null));
+  if (text === null) return undefined;
+  const { name, message } = warningSchema.parse(JSON.parse(text));
+  return name === basename(backup) ? message : undefined;
 }

@@ -11,17 +11,13 @@ export async function lastLines(
   const size = await sizeOf(file);
   const start = Math.max(fromOffset, size - maxBytes);
   if (size <= start) return [];
-  const handle = await open(file, 'r');
-  try {
-    const { bytesRead, buffer } = await handle.read(
-      Buffer.alloc(size - start),
-      0,
-      size - start,
-      start,
-    );
-    const lines = buffer.toString('utf8', 0, bytesRead).split('\n');
-    return lines.filter((line) => line.trim() !== '').slice(-maxLines);
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file, 'r');
+  const { bytesRead, buffer } = await handle.read(
+    Buffer.alloc(size - start),
+    0,
+    size - start,
+    start,
+  );
+  const lines = buffer.toString('utf8', 0, bytesRead).split('\n');
+  return lines.filter((line) => line.trim() !== '').slice(-maxLines);
 }

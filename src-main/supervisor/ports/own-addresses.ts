@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { endianness, networkInterfaces } from 'node:os';
 import { systemErrorCode } from '#base/errors.ts';
+import { orElse } from '#base/or-else.ts';
 import { ipAddressOf } from '#common/clusters/client-host.ts';
 
 export interface OwnAddress {
@@ -70,10 +71,6 @@ function fromHex(text: string): number {
 }
 
 function procLines(name: string): string[] {
-  try {
-    return readFileSync(`/proc/net/${name}`, 'latin1').trim().split('\n');
-  } catch {
-    // Only Linux has these files.
-    return [];
-  }
+  // Only Linux has these files.
+  return orElse(() => readFileSync(`/proc/net/${name}`, 'latin1').trim().split('\n'), []);
 }

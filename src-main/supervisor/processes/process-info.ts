@@ -121,12 +121,8 @@ function shared<T>(query: () => Promise<T>): () => Promise<T> {
   };
 }
 
-async function readOrNull(file: string): Promise<string | null> {
-  try {
-    return await readFile(file, 'utf8');
-  } catch {
-    return null;
-  }
+function readOrNull(file: string): Promise<string | null> {
+  return readFile(file, 'utf8').catch(() => null);
 }
 
 function runPowerShell(script: string): Promise<string | null> {

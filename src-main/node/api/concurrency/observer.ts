@@ -1,4 +1,5 @@
 import { prefixEnd } from '#base/bytes.ts';
+import { succeeds } from '#base/or-else.ts';
 import { Event_EventType as EventType, type KeyValue } from '#proto/etcd/kv.ts';
 import type { LeaderResponse } from '#proto/etcd/v3election.ts';
 import type { WatchBatch } from '../../mvcc/types.ts';
@@ -83,12 +84,7 @@ export class Observer {
 
   /** Returns false if read permission was revoked. The next read of the queue then ends the call. */
   #mayRead(): boolean {
-    try {
-      this.#queue.requireRead();
-      return true;
-    } catch {
-      return false;
-    }
+    return succeeds(() => this.#queue.requireRead());
   }
 
   #follow(keys: Parameters<typeof follow>[1], take: (batch: WatchBatch) => Verdict): Follower {

@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { succeeds } from '#base/or-else.ts';
 import { HalfRequests } from '../../rpc/h2/half-requests.ts';
 import { readBody } from '../body.ts';
 import type { CurrentPrincipal, V2Access } from './access.ts';
@@ -114,10 +115,5 @@ export class V2Keys {
 
 /** Rechecks the permission, which may have been revoked. */
 function isAllowed(principal: CurrentPrincipal): boolean {
-  try {
-    principal();
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(principal);
 }

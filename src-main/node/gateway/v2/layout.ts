@@ -8,6 +8,7 @@
  *     /v2/last          the last change; its past versions are the history for waiters
  */
 import { prefixEnd } from '#base/bytes.ts';
+import { orElse } from '#base/or-else.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 
 const KEYS = '/v2/keys';
@@ -108,11 +109,7 @@ export function eventOf(kv: KeyValue | undefined): V2Event | undefined {
 function readJson(kv: KeyValue | undefined): Record<string, unknown> {
   // In-order names are parsed here too, and an exception would cost more than the rest of the change.
   if (kv?.value[0] !== BRACE) return {};
-  try {
-    return Object(JSON.parse(kv.value.toString()));
-  } catch {
-    return {};
-  }
+  return orElse(() => Object(JSON.parse(kv.value.toString())), {});
 }
 
 /** Builds a file or directory node in etcd's format. `kv` is undefined only for the root. */

@@ -1,4 +1,6 @@
 /** Determines how a JSON file holds its keys. It reads the whole first document, so the order of fields is irrelevant. */
+
+import { orElse } from '#base/or-else.ts';
 import { isMetadata, isRecord, KEY_FIELDS, VALUE_FIELDS } from './entry.ts';
 import { type Enters, firstDocument, jsonOpening, parseJson } from './json-text.ts';
 import { ParseError } from './parse-error.ts';
@@ -140,9 +142,5 @@ function survey(file: TextFile, isArray: boolean): Survey {
 }
 
 function tryParse(text: string): unknown {
-  try {
-    return parseJson(text, 0);
-  } catch {
-    return null;
-  }
+  return orElse(() => parseJson(text, 0), null);
 }

@@ -29,9 +29,7 @@ export interface MainWindowOptions {
 
 /** Manages the app's single window: its position, and whether closing it hides it. */
 export class MainWindow {
-  readonly #start: Start;
-  readonly #iconPath: string;
-  readonly #logger: Logger;
+  readonly #options: MainWindowOptions;
   readonly #stateFile: JsonFile<WindowState>;
   #services: WindowServices | null = null;
   #saved: WindowState | null = null;
@@ -40,9 +38,7 @@ export class MainWindow {
   isQuitting = false;
 
   constructor(options: MainWindowOptions) {
-    this.#start = options.start;
-    this.#iconPath = options.iconPath;
-    this.#logger = options.logger;
+    this.#options = options;
     const file = join(options.dataDir, STATE_FILE);
     this.#stateFile = new JsonFile(file, windowStateSchema, options.logger);
   }
@@ -77,12 +73,12 @@ export class MainWindow {
   }
 
   #create(): OpenWindow {
-    const open = createWindow(this.#iconPath, this.#saved, this.messages);
+    const open = createWindow(this.#options.iconPath, this.#saved, this.messages);
     const { window } = open;
     const { id } = window.webContents;
-    this.#start.watch(window);
+    this.#options.start.watch(window);
     recoverPage(window, this.messages, (reason) => {
-      this.#logger.error('the renderer process exited', { reason });
+      this.#options.logger.error('the renderer process exited', { reason });
       this.#services?.bridge.drop(id);
     });
     window.webContents.on('did-navigate-in-page', (_event, url) =>

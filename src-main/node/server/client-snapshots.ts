@@ -30,37 +30,33 @@ export function snapshotOf(store: StateStore, schedule: Schedule): WriteSnapshot
     withView(store, (view) => writeBoltFile(file, etcdBuckets(view, schedule, signal)));
 }
 
+interface ClientSnapshotsDeps {
+  dir: string;
+  files: Pick<WalFiles, 'list' | 'remove'>;
+  write: WriteSnapshot;
+  logger: Logger;
+}
+
 /**
  * Produces the state as an etcd database for clients that save a snapshot. It is written to a file first, because its
  * size must be known before the first byte is sent, and a slow client must not keep a read view open.
  */
 export class ClientSnapshots {
-  readonly #dir: string;
-  readonly #files: Pick<WalFiles, 'list' | 'remove'>;
-  readonly #write: WriteSnapshot;
-  readonly #logger: Logger;
+  readonly #deps: ClientSnapshotsDeps;
   #open = 0;
   #made = 0;
 
-  constructor(deps: {
-    dir: string;
-    files: Pick<WalFiles, 'list' | 'remove'>;
-    write: WriteSnapshot;
-    logger: Logger;
-  }) {
-    this.#files = deps.files;
-    this.#dir = deps.dir;
-    this.#write = deps.write;
-    this.#logger = deps.logger;
+  constructor(deps: ClientSnapshotsDeps) {
+    this.#deps = deps;
   }
 
   /** Removes the files that a crashed process left. Call it before the first snapshot. */
   async removeLeftovers(): Promise<void> {
-    for (const name of await this.#files.list(this.#dir)) {
+    for (const name of await this.#deps.files.list(this.#deps.dir)) {
       if (!name.startsWith(PREFIX)) continue;
-      const path = join(this.#dir, name);
-      await this.#files.remove(path).catch((error: unknown) => {
-        this.#logger.warn('snapshot file not removed', { path, reason: errorMessage(error) });
+      const path = join(this.#deps.dir, name);
+      await this.#deps.files.remove(path).catch((error: unknown) => {
+        this.#deps.logger.warn('snapshot file not removed', { path, reason: errorMessage(error) });
       });
     }
   }
@@ -69,11 +65,11 @@ export class ClientSnapshots {
   async open(signal: AbortSignal): Promise<StateSnapshot> {
     if (this.#open >= MAX_CLIENT_SNAPSHOTS) throw nodeError('TooManyRequests');
     this.#open++;
-    const path = join(this.#dir, `${PREFIX}${process.pid}-${++this.#made}.db`);
+    const path = join(this.#deps.dir, `${PREFIX}${process.pid}-${++this.#made}.db`);
     let file: FileHandle | undefined;
     try {
       file = await open(path, 'w+', 0o600);
-      const bytes = await this.#write(file, signal);
+      const bytes = await this.#deps.write(file, signal);
       return this.#handOut(path, file, bytes);
     } catch (error) {
       await this.#remove(path, file);
@@ -99,7 +95,7 @@ export class ClientSnapshots {
       await file?.close();
       await rm(path, { force: true });
     } catch (error) {
-      this.#logger.warn('snapshot file not removed', { path, reason: errorMessage(error) });
+      this.#deps.logger.warn('snapshot file not removed', { path, reason: errorMessage(error) });
     } finally {
       this.#open--;
     }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Clock } from '#base/clock.ts';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { CodedError, errorMessage, hasCode } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
 import { EventKind } from '#proto/raftdeck/inspect.ts';
 import { type Message, MessageType, type SnapshotHeader } from '#proto/raftdeck/raft.ts';
@@ -34,42 +34,28 @@ interface Spooled {
   settle(error?: Error): void;
 }
 
+interface SnapshotsDeps {
+  dir: string;
+  disk: NodeDisk;
+  clock: Clock;
+  store: Pick<StateStore, 'exportSnapshot' | 'importSnapshot'>;
+  state: Pick<StateMachine, 'appliedIndex'>;
+  raft: Pick<RaftNode, 'snapshotMeta' | 'pendingSnapshot'>;
+  step(messages: Message[]): void;
+  logger: Logger;
+  events: Pick<RaftEvents, 'add'>;
+}
+
 /** Sends the complete state to a lagging member, and receives it from the leader. */
 export class Snapshots {
   readonly times: SnapshotTimes = new SnapshotTimes();
-  readonly #dir: string;
-  readonly #disk: NodeDisk;
-  readonly #clock: Clock;
-  readonly #store: Pick<StateStore, 'exportSnapshot' | 'importSnapshot'>;
-  readonly #state: Pick<StateMachine, 'appliedIndex'>;
-  readonly #raft: Pick<RaftNode, 'snapshotMeta' | 'pendingSnapshot'>;
-  readonly #step: (messages: Message[]) => void;
-  readonly #logger: Logger;
-  readonly #events: Pick<RaftEvents, 'add'>;
+  readonly #deps: SnapshotsDeps;
   readonly #sending = new Set<bigint>();
   #spooled: Spooled | undefined;
   #incoming: IncomingSnapshot | undefined;
 
-  constructor(deps: {
-    dir: string;
-    disk: NodeDisk;
-    clock: Clock;
-    store: Pick<StateStore, 'exportSnapshot' | 'importSnapshot'>;
-    state: Pick<StateMachine, 'appliedIndex'>;
-    raft: Pick<RaftNode, 'snapshotMeta' | 'pendingSnapshot'>;
-    step(messages: Message[]): void;
-    logger: Logger;
-    events: Pick<RaftEvents, 'add'>;
-  }) {
-    this.#dir = deps.dir;
-    this.#disk = deps.disk;
-    this.#clock = deps.clock;
-    this.#store = deps.store;
-    this.#state = deps.state;
-    this.#raft = deps.raft;
-    this.#step = deps.step;
-    this.#logger = deps.logger;
-    this.#events = deps.events;
+  constructor(deps: SnapshotsDeps) {
+    this.#deps = deps;
   }
 
   /** Streams the current state to the recipient of `message`, and reports the outcome to Raft. */
@@ -88,20 +74,20 @@ export class Snapshots {
     this.#sending.add(message.to);
     // The state may have changed since Raft requested the snapshot, so the message must carry the index that is
     // actually sent. The export has opened its view above, in the same event-loop tick in which this index is read.
-    const snapshot = this.#raft.snapshotMeta(this.#state.appliedIndex);
+    const snapshot = this.#deps.raft.snapshotMeta(this.#deps.state.appliedIndex);
     const header: SnapshotHeader = { group: GROUP, message: { ...message, snapshot } };
-    this.#logger.info('sending snapshot', { peer, index: snapshot.index });
-    const startedMs = this.#clock.nowMs();
+    this.#deps.logger.info('sending snapshot', { peer, index: snapshot.index });
+    const startedMs = this.#deps.clock.nowMs();
     sendTo(message.to, header, chunks)
       .then(
         () => {
-          this.times.observeTransfer('send', message.to, this.#clock.nowMs() - startedMs);
-          this.#logger.info('snapshot sent', { peer, index: snapshot.index });
+          this.times.observeTransfer('send', message.to, this.#deps.clock.nowMs() - startedMs);
+          this.#deps.logger.info('snapshot sent', { peer, index: snapshot.index });
           this.#note(EventKind.SNAPSHOT_SENT, message.to, snapshot);
           this.#report(message, true);
         },
         (error: unknown) => {
-          this.#logger.warn('snapshot not sent', { peer, reason: errorMessage(error) });
+          this.#deps.logger.warn('snapshot not sent', { peer, reason: errorMessage(error) });
           this.#note(EventKind.SNAPSHOT_FAILED, message.to, snapshot);
           this.#report(message, false);
         },
@@ -126,13 +112,13 @@ export class Snapshots {
     }
     if (message.from !== from) throw new CodedError('PeerProtocol', 'snapshot from a third party');
     const incoming = await this.#begin(message.term);
-    const path = join(this.#dir, `incoming-${meta.index}.snapshot`);
+    const path = join(this.#deps.dir, `incoming-${meta.index}.snapshot`);
     try {
-      const startedMs = this.#clock.nowMs();
-      await incoming.spool(this.#disk.files, path, chunks);
-      this.times.observeTransfer('receive', from, this.#clock.nowMs() - startedMs);
+      const startedMs = this.#deps.clock.nowMs();
+      await incoming.spool(this.#deps.disk.files, path, chunks);
+      this.times.observeTransfer('receive', from, this.#deps.clock.nowMs() - startedMs);
       await new Promise<void>((resolve, reject) => {
-        const cancelTimer = this.#clock.setTimer(ACCEPT_TIMEOUT_MS, () =>
+        const cancelTimer = this.#deps.clock.setTimer(ACCEPT_TIMEOUT_MS, () =>
           reject(new CodedError('PeerBusy', 'the snapshot was not taken: state is newer')),
         );
         const settle = (error?: Error) => {
@@ -142,16 +128,16 @@ export class Snapshots {
         };
         this.#spooled = { path, index: meta.index, cancelTimer, settle };
         // If the local state is newer, Raft rejects the message and responds to the leader itself.
-        if (meta.index <= this.#state.appliedIndex) settle();
-        this.#step([message]);
+        if (meta.index <= this.#deps.state.appliedIndex) settle();
+        this.#deps.step([message]);
         // An outdated snapshot must not block the next one.
-        if (this.#raft.pendingSnapshot !== meta.index) {
+        if (this.#deps.raft.pendingSnapshot !== meta.index) {
           settle(new CodedError('PeerBusy', 'the snapshot was not taken'));
         }
       });
     } finally {
       this.#spooled = undefined;
-      await this.#disk.files.remove(path).finally(() => {
+      await this.#deps.disk.files.remove(path).finally(() => {
         this.#incoming = undefined;
         incoming.end();
       });
@@ -180,9 +166,9 @@ export class Snapshots {
     }
     spooled.cancelTimer();
     try {
-      const startedMs = this.#clock.nowMs();
-      await this.#store.importSnapshot(this.#disk.readInPieces(spooled.path), replaced);
-      this.times.installed.observe(this.#clock.nowMs() - startedMs);
+      const startedMs = this.#deps.clock.nowMs();
+      await this.#deps.store.importSnapshot(this.#deps.disk.readInPieces(spooled.path), replaced);
+      this.times.installed.observe(this.#deps.clock.nowMs() - startedMs);
       spooled.settle();
     } catch (error) {
       spooled.settle(error as Error);
@@ -196,20 +182,22 @@ export class Snapshots {
    */
   #export(peer: string): AsyncIterable<Buffer> | undefined {
     try {
-      return startNow(this.#store.exportSnapshot());
+      return startNow(this.#deps.store.exportSnapshot());
     } catch (error) {
-      if (!(error instanceof CodedError) || error.code !== 'StateBusy') throw error;
-      this.#logger.warn('snapshot not sent', { peer, reason: error.message });
+      if (!hasCode(error, 'StateBusy')) throw error;
+      this.#deps.logger.warn('snapshot not sent', { peer, reason: error.message });
       return undefined;
     }
   }
 
   #note(kind: EventKind, member: bigint, { index, term }: SnapshotMeta): void {
-    this.#events.add(kind, { member, index, term });
+    this.#deps.events.add(kind, { member, index, term });
   }
 
   #report(message: Message, ok: boolean): void {
-    this.#step([{ ...message, type: MessageType.SNAPSHOT_STATUS, from: message.to, reject: !ok }]);
+    this.#deps.step([
+      { ...message, type: MessageType.SNAPSHOT_STATUS, from: message.to, reject: !ok },
+    ]);
   }
 }
 

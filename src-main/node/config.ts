@@ -25,12 +25,7 @@ import { NODE_VERSION } from './version.ts';
 
 export type { AuthToken } from './config/auth-token.ts';
 export { ConfigError } from './config/errors.ts';
-export {
-  type AutoCompaction,
-  type InitialMember,
-  isSecure,
-  parseUrl,
-} from './config/values.ts';
+export { type AutoCompaction, isSecure, parseUrl } from './config/values.ts';
 
 /** etcd's default for --experimental-watch-progress-notify-interval. */
 const DEFAULT_WATCH_PROGRESS_INTERVAL_MS = 10 * 60_000;

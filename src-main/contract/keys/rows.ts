@@ -1,12 +1,8 @@
 import type { KeyMetadata } from './metadata.ts';
 
 /** The revisions and the version are 0 for a key of ZooKeeper or Consul. */
-export interface KeyRow {
+export interface KeyRow extends KeyVersion {
   key: Uint8Array;
-  createRevision: number;
-  modRevision: number;
-  version: number;
-  lease: string | null;
   /** The size of the value; null in a keys-only listing. */
   valueBytes: number | null;
 }

@@ -1,6 +1,5 @@
 import { pathToFileURL } from 'node:url';
-import type { Command } from 'commander';
-import { Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { manualFile } from '#services/app/manual-file.ts';
 import { DEFAULT_NODES, MAX_NODES } from '#supervisor/limits.ts';
 import { Actions } from './actions.ts';

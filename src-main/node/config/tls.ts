@@ -1,6 +1,11 @@
 import { join } from 'node:path';
-import type { NamedFile, PeerTlsOptions, TlsOptions } from '../tls/options.ts';
-import { certifiedName, requiresCertificates } from '../tls/options.ts';
+import {
+  certifiedName,
+  type NamedFile,
+  type PeerTlsOptions,
+  requiresCertificates,
+  type TlsOptions,
+} from '../tls/options.ts';
 import { ConfigError } from './errors.ts';
 import type { FlagName, Settings } from './flags.ts';
 import { isSecure, parseUrl } from './values.ts';

@@ -194,16 +194,12 @@ export class DatabaseNode implements ServedNode {
       onWritten: () => tail.wake(),
     });
     this.#leases = new Leases(connections, deadlines, clock);
-    const { id, name, clientUrls } = {
-      id: this.memberId,
-      name: config.name,
-      clientUrls: config.advertiseClientUrls,
-    };
-    this.#nodes = new Nodes({ id, name, clientUrls }, connections, clock, outage);
+    const self = { id: this.memberId, name: config.name, clientUrls: config.advertiseClientUrls };
+    this.#nodes = new Nodes(self, connections, clock, outage);
     this.#sweeper = new Sweeper({
       ...shared,
       upkeep,
-      nodeId: id,
+      nodeId: this.memberId,
       lastPausedMs: followLeasePause(config.leasePauseFile, clock),
       refresh: () => this.#reader.head(),
       revoke: async (lease) => {

@@ -1,5 +1,4 @@
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { CodedError } from '#base/errors.ts';
 import { isSelfConnected, sharedSourcePort } from '#base/source-port.ts';

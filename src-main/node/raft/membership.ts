@@ -1,5 +1,4 @@
-import type { ConfChange } from '#proto/raftdeck/raft.ts';
-import { MessageType } from '#proto/raftdeck/raft.ts';
+import { type ConfChange, MessageType } from '#proto/raftdeck/raft.ts';
 import { applyChange, type Configuration } from './confchange.ts';
 import type { RaftCore } from './core.ts';
 import { trackMembers } from './election.ts';

@@ -62,6 +62,14 @@ export interface ConnectionSettings extends Omit<ClientSettings, 'endpoints'> {
 
 export type EquippedCluster = Cluster & ClusterTools;
 
+interface ClusterAddress {
+  id: string;
+  endpoints: string[];
+  access: Access;
+  saved?: SavedId;
+  test?: TestClusterRef;
+}
+
 /** One local, remote or test cluster or opened snapshot, with its connection and the services that work on it. */
 export class Cluster implements Disposable {
   readonly id: string;
@@ -99,14 +107,9 @@ export class Cluster implements Disposable {
   readonly #disposables = new DisposableStore();
 
   private constructor(
-    identity: {
-      id: string;
+    identity: ClusterAddress & {
       traits: () => ClusterTraits;
-      endpoints: string[];
       supervisor: ClusterSupervisor | null;
-      access: Access;
-      saved?: SavedId;
-      test?: TestClusterRef;
     },
     operationsDir: string,
     times: Times,
@@ -216,13 +219,7 @@ export class Cluster implements Disposable {
 
   /** Also creates the entry of a test cluster, and that of a snapshot, whose traits describe the file. */
   static remote(
-    profile: {
-      id: string;
-      endpoints: string[];
-      access: Access;
-      saved?: SavedId;
-      test?: TestClusterRef;
-    },
+    profile: ClusterAddress,
     traits: () => ClusterTraits,
     operationsDir: string,
     times: Times,

@@ -59,16 +59,18 @@ interface AddressState {
 }
 
 export interface MemberStatus {
+  /** Hex; null until the member has been identified. */
   memberId: string | null;
   reach: MemberReachability;
   /** The address at which the member responds or is expected to; empty if there is none. */
   url: string;
+  /** The last response; null if the last request failed. */
   status: StatusResponse | null;
   latencyMs: number | null;
   error: string | null;
   /** The last request timed out, so the member may only be slow. */
   isSlow: boolean;
-  /** The member has responded at least once. */
+  /** The member has responded at least once, so a failure now is worth an event. */
   hasResponded: boolean;
   /** When the last response arrived, on the monotonic clock; null if the last request failed. */
   respondedAtMs: number | null;

@@ -4,39 +4,22 @@ import { quorumOf, type Voter } from '#common/members/quorum.ts';
 import { type ConnectionType, can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { Quorum } from '#contract/members/quorum.ts';
-import type {
-  MemberReachability,
-  NodeProcessState,
-  NodeRole,
-  NodeView,
-} from '#contract/overview/overview.ts';
+import type { NodeProcessState, NodeRole, NodeView } from '#contract/overview/overview.ts';
 import type { StatusResponse } from '#proto/etcd/rpc.ts';
 import { describeExit, type NodeSnapshot } from '#supervisor/node-state.ts';
 import type { MemberAssessment } from '../diagnosis/rules/diagnose.ts';
 import type { Alarm, Availability } from '../diagnosis/rules/observations.ts';
+import type { MemberStatus } from './member-statuses.ts';
 
 /** The state of one member at one moment. */
-export interface MemberFacts {
+export interface MemberFacts extends Omit<MemberStatus, 'url'> {
   name: string;
-  /** Hex; null until the member has been identified. */
-  memberId: string | null;
-  reach: MemberReachability;
   clientUrl: string;
   peerUrl: string | null;
   isLearner: boolean;
   /** The member was added, but has never joined. */
   isUnstarted?: boolean;
   advertisedUrls?: string[];
-  /** The last response; null if the last request failed. */
-  status: StatusResponse | null;
-  latencyMs: number | null;
-  error: string | null;
-  /** The last request timed out, so the member may only be slow. */
-  isSlow: boolean;
-  /** The member has responded at least once, so a failure now is worth an event. */
-  hasResponded: boolean;
-  /** When the last response arrived, on the monotonic clock; null if the last request failed. */
-  respondedAtMs: number | null;
   /** This app has started a defragmentation of the member, which has not finished. */
   isDefragmenting?: boolean;
   /** Local clusters only. */

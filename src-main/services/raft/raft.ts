@@ -6,8 +6,13 @@ import type { FailureResult } from '#contract/raft/failures.ts';
 import type { FaultsView, RaftEventView, RaftView } from '#contract/raft/raft.ts';
 import { failuresMessage } from '#messages/failures.ts';
 import { featuresMessage } from '#messages/features.ts';
-import type { LogTail, RaftResponse } from '#proto/raftdeck/inspect.ts';
-import { EventKind, FaultSet, Role } from '#proto/raftdeck/inspect.ts';
+import {
+  EventKind,
+  FaultSet,
+  type LogTail,
+  type RaftResponse,
+  Role,
+} from '#proto/raftdeck/inspect.ts';
 import type { Access } from '#remote/access.ts';
 import { EtcdConnection } from '#remote/connection.ts';
 import { RemoteError } from '#remote/errors.ts';

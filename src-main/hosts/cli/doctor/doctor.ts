@@ -1,7 +1,6 @@
 /** Implements `raftdeck doctor`. */
 import { systemClock } from '#base/clock.ts';
 import { CodedError, errorMessage } from '#base/errors.ts';
-import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
 import { countChecksRun, isProblem } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { failure } from '#remote/failure.ts';
@@ -12,7 +11,7 @@ import { isSeenThroughLearners } from '../status/health.ts';
 import { type ClusterFlags, type Target, withCluster } from '../target/cluster.ts';
 import { type Explained, explainFailedConnection } from '../target/failed-connection.ts';
 import { diagnosisJson, findingsText, skippedText, verdictText } from './diagnosis-report.ts';
-import { runUpgradeCheck } from './upgrade.ts';
+import { runUpgradeCheck, type UpgradeFlags } from './upgrade.ts';
 
 const EXIT_FINDINGS = 1;
 const EXIT_NOT_EXAMINED = 2;
@@ -24,13 +23,9 @@ const MIN_WITHIN_MS = 15_000;
 const OVERLOADED_SHARE = 0.25;
 const PROGRESS_EVERY_MS = 3_000;
 
-export interface DoctorFlags extends ClusterFlags {
-  metricsEndpoints?: string[];
+export interface DoctorFlags extends ClusterFlags, UpgradeFlags {
   hash?: boolean;
   upgrade?: true;
-  download?: true;
-  deployment?: DeploymentId;
-  json?: true;
 }
 
 export async function runDoctor(flags: DoctorFlags, output: Output): Promise<number> {

@@ -9,7 +9,7 @@ import { deploymentText, printable, stepsJson, stepsText } from './steps-report.
 const EXIT_CODES = { yes: 0, no: 1, unknown: 2 } as const;
 const RESULT_COLUMNS = 9;
 
-interface UpgradeFlags {
+export interface UpgradeFlags {
   download?: true;
   metricsEndpoints?: string[];
   deployment?: DeploymentId;

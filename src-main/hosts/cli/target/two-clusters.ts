@@ -84,30 +84,15 @@ function addSecondFlags(error: unknown): never {
 
 /** Converts the --to-… flags to the ordinary ones. Throws UsageError. */
 function secondFlags(flags: SecondClusterFlags): ClusterFlags {
-  const {
-    toCluster: cluster,
-    toEndpoints: endpoints,
-    toSnapshot: snapshot,
-    json,
-    dataDir,
-    confirm,
-    distinctFrom,
-    dryRun,
-    dialTimeout,
-  } = flags;
+  const { json, dataDir, confirm, distinctFrom, dryRun, dialTimeout } = flags;
   const env = flags.toUser ? { ETCDCTL_PASSWORD: process.env.RAFTDECK_TO_PASSWORD } : {};
   const second: ClusterFlags = {
     ...defined({
-      cluster,
-      endpoints,
-      snapshot,
-      json,
-      dataDir,
-      confirm,
-      distinctFrom,
-      dryRun,
-      dialTimeout,
+      cluster: flags.toCluster,
+      endpoints: flags.toEndpoints,
+      snapshot: flags.toSnapshot,
     }),
+    ...defined({ json, dataDir, confirm, distinctFrom, dryRun, dialTimeout }),
     ...credentialsOf(flags),
     env,
   };

@@ -1,4 +1,3 @@
-import type { Clock } from '#base/clock.ts';
 import type {
   RangeRequest,
   RangeResponse,
@@ -23,24 +22,15 @@ import type { CallContext } from '../../rpc/service.ts';
 import { CURRENT_BYTES } from '../../storage/schema/current.ts';
 import { leaseKeyBounds, leaseKeyUserKey } from '../../storage/schema/small-tables.ts';
 import { bytesOf, idOf, numberOf } from '../columns.ts';
-import type { Connections } from '../connections.ts';
 import { hintRange, hintRequest } from '../load/hints.ts';
 import type { LoadedState } from '../load/loading.ts';
 import type { SqlRow, Statement } from '../session.ts';
-import type { Settings } from '../settings.ts';
-import type { Shards } from '../sharded/shards.ts';
 import { DirectList, isPlainList, type ListResult } from './direct-list.ts';
-import type { KeyCache } from './key-cache.ts';
-import type { Reader } from './reader.ts';
+import type { Reader, ReaderDeps } from './reader.ts';
 import { RecentCounts } from './recent-counts.ts';
 
-export interface ReadsDeps {
+export interface ReadsDeps extends Omit<ReaderDeps, 'tracker' | 'deadlines'> {
   reader: Reader;
-  cache: KeyCache;
-  connections: Connections;
-  shards: Shards | undefined;
-  settings: Settings;
-  clock: Clock;
   operations: KvOperations;
   header(revision: number): ResponseHeader;
   compacted(revision: number): Promise<void>;

@@ -1,4 +1,3 @@
-import type { Clock } from '#base/clock.ts';
 import { errorMessage } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
 import type { Principal } from '#proto/raftdeck/internal.ts';
@@ -7,17 +6,13 @@ import type { ApplyResponses, InternalRequestBody, RequestKind } from '../../app
 import { nodeError } from '../../errors.ts';
 import type { CommitStats } from '../../metrics/database-stats.ts';
 import type { KvOperations } from '../../mvcc/types.ts';
-import { type Connections, WRITE_SILENCE_MS } from '../connections.ts';
-import type { Deadlines } from '../deadlines.ts';
+import { WRITE_SILENCE_MS } from '../connections.ts';
 import { isConflict, isLost, refusalOf } from '../errors.ts';
 import { type Head, isSameHead, readHead } from '../head.ts';
-import type { HeadTracker } from '../head-tracker.ts';
 import { hintRequest } from '../load/hints.ts';
 import { LoadedState } from '../load/loading.ts';
-import type { KeyCache } from '../read/key-cache.ts';
+import type { ReaderDeps } from '../read/reader.ts';
 import type { Session } from '../session.ts';
-import type { Settings } from '../settings.ts';
-import type { Shards } from '../sharded/shards.ts';
 import { type Applied, applyAll, changesSettings, type RequestResult } from './applying.ts';
 import { commitOutcome } from './commit-outcome.ts';
 import { headAfter, type PreparedBatch, readyAfter, readyOf } from './next-batch.ts';
@@ -42,14 +37,7 @@ interface Waiting extends Queued {
   fail(error: unknown): void;
 }
 
-export interface WriterDeps {
-  connections: Connections;
-  shards: Shards | undefined;
-  settings: Settings;
-  tracker: HeadTracker;
-  cache: KeyCache;
-  clock: Clock;
-  deadlines: Deadlines;
+export interface WriterDeps extends ReaderDeps {
   stats: CommitStats;
   logger: Logger;
   /** Called after each committed batch. */

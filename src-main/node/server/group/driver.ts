@@ -1,6 +1,5 @@
 import { assert } from '#base/assert.ts';
 import { batches } from '#base/batches.ts';
-import type { Clock } from '#base/clock.ts';
 import type { Logger } from '#base/logger.ts';
 import {
   type ConfChange,
@@ -9,31 +8,24 @@ import {
   Message,
   MessageType,
 } from '#proto/raftdeck/raft.ts';
-import type { BatchingStateMachine } from '../../apply/state-machine.ts';
 import type { Schedule } from '../../mvcc/schedule.ts';
 import { isBusyMessage, PULSE_INTERVAL_MS } from '../../peer/types.ts';
-import type { RaftNode } from '../../raft/index.ts';
 import type { HardState, ProposeResult, Ready, Role, SnapshotMeta } from '../../raft/types.ts';
 import type { StateStore } from '../../storage/types.ts';
 import type { WriteAheadLog } from '../../wal/types.ts';
 import { ApplyQueue } from './apply-queue.ts';
-import { EntryApplier } from './entry-applier.ts';
-import type { Proposals } from './proposals.ts';
+import { EntryApplier, type EntryApplierOptions } from './entry-applier.ts';
 import { ReadBatcher } from './reads.ts';
 import { ReleaseTimer } from './release-timer.ts';
 import { StallGuard } from './stall-guard.ts';
 import { Ticker } from './ticker.ts';
 import { type Persist, WalWriter } from './wal-writer.ts';
 
-export interface DriverOptions {
+export interface DriverOptions extends EntryApplierOptions {
   /** The number of the Raft group on this node. */
   group: number;
-  raft: RaftNode;
   wal: WriteAheadLog;
   store: StateStore;
-  state: BatchingStateMachine;
-  proposals: Proposals;
-  clock: Clock;
   schedule: Schedule;
   logger: Logger;
   tickMs: number;

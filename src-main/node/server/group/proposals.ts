@@ -3,8 +3,7 @@ import { IdTable } from '#base/id-table.ts';
 import type { Principal } from '#proto/raftdeck/internal.ts';
 import type { Caller } from '../../api/backend.ts';
 import type { ApplyResult, InternalRequestBody } from '../../apply/types.ts';
-import type { NodeErrorCode } from '../../errors.ts';
-import { nodeError, permissionDenied } from '../../errors.ts';
+import { type NodeErrorCode, nodeError, permissionDenied } from '../../errors.ts';
 import { decodeEntry, encodeEntry } from './entry-codec.ts';
 import { firstId } from './first-id.ts';
 

@@ -1,6 +1,5 @@
 import type { CodedError } from '#base/errors.ts';
-import type { NodeErrorCode } from '../../errors.ts';
-import { nodeError } from '../../errors.ts';
+import { type NodeErrorCode, nodeError } from '../../errors.ts';
 
 /** The maximum number of pending linearizable reads. More are rejected with TooManyRequests. */
 export const MAX_PENDING_READS = 50_000;

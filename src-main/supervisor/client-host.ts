@@ -10,7 +10,7 @@ import {
 } from '#common/clusters/client-host.ts';
 import type { ClientHost } from '#contract/clusters/client-host.ts';
 import { clientHostMessage } from '#messages/client-host.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { supervisorError } from './errors.ts';
 import { LOOPBACK } from './layout.ts';
 import { isOwnAddress, ownAddresses } from './ports/own-addresses.ts';
 
@@ -60,7 +60,7 @@ export async function requireAddress(host: ClientHost | undefined): Promise<void
   const addresses = ownAddresses()
     .map(({ address, device }) => `${address} (${device})`)
     .join(', ');
-  throw new CodedError<SupervisorErrorCode>(
+  throw supervisorError(
     'AddressUnavailable',
     clientHostMessage('missingAddress', { address: host.address, addresses }),
     { hint: clientHostMessage('missingAddressHint') },

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Clock, settlesWithin, systemClock } from '#base/clock.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { type Logger, silentLogger } from '#base/logger.ts';
 import { type Random, seededRandom } from '#base/prng.ts';
 import { Sequencer } from '#base/sequencer.ts';
@@ -17,7 +17,7 @@ import {
   writeDefinition,
 } from './definition.ts';
 import { isDiskFull } from './disk-full.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { supervisorError } from './errors.ts';
 import { BUNDLED_NODE_ENTRY, ChildProcessLauncher, type Launcher } from './launcher.ts';
 import { nodePaths } from './layout.ts';
 import { LogTail } from './logs/log-tail.ts';
@@ -217,7 +217,7 @@ export class ClusterSupervisor {
     const running = this.snapshot().nodes.find(({ pid }) => pid !== null);
     if (running === undefined) return;
     const message = supervisorMessage('restartedMeanwhile', { node: running.name });
-    throw new CodedError<SupervisorErrorCode>('ClusterRunning', message);
+    throw supervisorError('ClusterRunning', message);
   }
 
   async #write(changed: ClusterDefinition): Promise<void> {
@@ -243,7 +243,7 @@ export class ClusterSupervisor {
   async setNodes(nodes: NodeDefinition[]): Promise<void> {
     if (this.#options.end?.aborted === true) {
       const message = supervisorMessage('changeDuringShutdown');
-      throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
+      throw supervisorError('SupervisorEnds', message);
     }
     await this.#writeWithNodes({ ...this.#definition, nodes });
   }
@@ -386,7 +386,7 @@ export class ClusterSupervisor {
   #member(name: string): Member {
     const member = this.#members.get(name);
     if (member !== undefined) return member;
-    throw new CodedError<SupervisorErrorCode>(
+    throw supervisorError(
       'NodeNotFound',
       supervisorMessage('noSuchNode', { cluster: this.#definition.name, node: name }),
     );

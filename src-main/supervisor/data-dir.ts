@@ -17,7 +17,7 @@ import { SYSTEM_FILES } from '#base/fs/system-files.ts';
 import type { Text } from '#base/message.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import { defaultDataDir } from './default-data-dir.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { type SupervisorErrorCode, supervisorError } from './errors.ts';
 import { MARKER_FILE } from './layout.ts';
 import { ownerHint } from './owner-hint.ts';
 
@@ -60,7 +60,7 @@ export async function prepareDataDir(
   // Another command may be writing the marker right now, or may have been killed while it did.
   const others = withoutSystemFiles(names).filter((name) => !isTemporaryName(name, MARKER_FILE));
   if (others.length > 0 && !(kind === 'app' && (await hasOnlyBackupOrigins(dir, others)))) {
-    throw new CodedError<SupervisorErrorCode>(
+    throw supervisorError(
       'DataDirForeign',
       supervisorMessage('notDataDir', { dir, marker: MARKER_FILE }),
       { hint: supervisorMessage('notDataDirHint') },
@@ -125,14 +125,13 @@ async function checkMarker(dir: string, kind: DataDirKind): Promise<void> {
   try {
     marker = await readMarker(file);
   } catch (error) {
-    throw new CodedError<SupervisorErrorCode>(
-      'DataDirForeign',
-      supervisorMessage('badMarker', { file }),
-      { cause: error, hint: ownerHint(file, error) ?? supervisorMessage('notDataDirHint') },
-    );
+    throw supervisorError('DataDirForeign', supervisorMessage('badMarker', { file }), {
+      cause: error,
+      hint: ownerHint(file, error) ?? supervisorMessage('notDataDirHint'),
+    });
   }
   if (marker.raftdeck > MARKER_VERSION) {
-    throw new CodedError<SupervisorErrorCode>(
+    throw supervisorError(
       'DataDirForeign',
       supervisorMessage('newerLayout', { dir, found: marker.raftdeck, supported: MARKER_VERSION }),
       { hint: supervisorMessage('upgradeHint') },

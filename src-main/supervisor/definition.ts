@@ -34,7 +34,7 @@ import type { TimingPreset } from '#contract/clusters/local.ts';
 import { type SeedFile, seedFile } from '#contract/clusters/setup.ts';
 import { clientHostMessage } from '#messages/client-host.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { type SupervisorErrorCode, supervisorError } from './errors.ts';
 import { DEFINITION_FILE } from './file-names.ts';
 import { DEFAULT_QUOTA_BYTES, MAX_NODES } from './limits.ts';
 import { findSnapshotCopy } from './snapshot-copies.ts';
@@ -213,7 +213,7 @@ function reportDuplicates(
 export function databaseOf(text: string): DatabaseUrl {
   const error = databaseUrlError(text);
   if (error === null) return splitDatabaseUrl(text);
-  throw new CodedError<SupervisorErrorCode>('DefinitionInvalid', error.text, {
+  throw supervisorError('DefinitionInvalid', error.text, {
     hint: error.hintText,
   });
 }
@@ -249,7 +249,7 @@ export function composeDefinition(options: NewCluster): ClusterDefinition {
   const isOnDatabase = options.engine?.kind === 'database';
   if (isOnDatabase && (options.timing ?? options.quotaBytes) !== undefined) {
     const message = supervisorMessage('timingOnDatabase');
-    throw new CodedError<SupervisorErrorCode>('DefinitionInvalid', message);
+    throw supervisorError('DefinitionInvalid', message);
   }
   const nodes = Array.from({ length: options.nodes }, (_, i) => ({
     name: `n${i + 1}`,
@@ -299,17 +299,14 @@ export function opensToPages({ engine, clientHost }: ClusterDefinition, flag: st
 export function checkNewDefinition(value: unknown): ClusterDefinition {
   const definition = checkDefinition(value);
   if (!definition.flags?.some((flag) => opensToPages(definition, flag))) return definition;
-  throw new CodedError<SupervisorErrorCode>(
-    'DefinitionInvalid',
-    clientHostMessage('etcdServesPages'),
-  );
+  throw supervisorError('DefinitionInvalid', clientHostMessage('etcdServesPages'));
 }
 
 /** Throws DefinitionInvalid with the first validation error. */
 export function checkDefinition(value: unknown): ClusterDefinition {
   const parsed = clusterDefinitionSchema.safeParse(value);
   if (parsed.success) return parsed.data;
-  throw new CodedError<SupervisorErrorCode>(
+  throw supervisorError(
     'DefinitionInvalid',
     supervisorMessage('invalidDefinition', { cause: firstIssue(parsed.error) }),
   );
@@ -325,7 +322,7 @@ export async function readDefinition(clusterDir: string): Promise<ClusterDefinit
   if (value === undefined) return null;
   const version = schemaVersionOf(value);
   if (version !== null && version > SCHEMA_VERSION) {
-    throw new CodedError<SupervisorErrorCode>(
+    throw supervisorError(
       'DefinitionVersion',
       supervisorMessage('newerSchema', { file, found: version, supported: SCHEMA_VERSION }),
       { hint: supervisorMessage('upgradeHint') },

@@ -1,3 +1,6 @@
+import { CodedError } from '#base/errors.ts';
+import type { Text } from '#base/message.ts';
+
 /** The codes of the supervisor's CodedErrors. Messages name the file, port, node or pid. */
 export type SupervisorErrorCode =
   /** A cluster.json is unreadable. The file is not modified. */
@@ -33,3 +36,11 @@ export type SupervisorErrorCode =
   /** The app is shutting down, so nothing is started. */
   | 'SupervisorEnds'
   | 'Unsupported';
+
+export function supervisorError(
+  code: SupervisorErrorCode,
+  message: Text,
+  options?: { hint?: Text | undefined; cause?: unknown },
+): CodedError<SupervisorErrorCode> {
+  return new CodedError(code, message, options);
+}

@@ -19,7 +19,7 @@ import { checkPid, isSameStart } from '#base/fs/liveness.ts';
 import { holdGuard, probeGuard, removeGuard } from '#base/fs/process-guard.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
 import { unwritable } from './data-dir.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { type SupervisorErrorCode, supervisorError } from './errors.ts';
 import { ownerHint } from './owner-hint.ts';
 import { processInfo } from './processes/process-info.ts';
 
@@ -159,7 +159,7 @@ async function readHolder(path: string): Promise<LockHolder | undefined> {
     const hint =
       ownerHint(path, cause) ??
       `If you are sure that no other user runs Raftdeck on this folder, delete ${path}.`;
-    throw new CodedError<SupervisorErrorCode>('DataDirUnwritable', message, { hint, cause });
+    throw supervisorError('DataDirUnwritable', message, { hint, cause });
   }
 }
 

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { supervisorError } from './errors.ts';
 import { NODE_EXEC_ARGV, nodeRuntimeEnvironment } from './node-runtime.ts';
 
 /** Describes a process to start. An entry is a JavaScript file for the host's Node, and a binary runs directly. */
@@ -56,7 +56,7 @@ export class ChildProcessLauncher implements Launcher {
     return new Promise((resolve, reject) => {
       const failed = (error: unknown) =>
         reject(
-          new CodedError<SupervisorErrorCode>(
+          supervisorError(
             'SpawnFailed',
             supervisorMessage('spawnFailed', {
               path: spec.program.path,

@@ -5,11 +5,10 @@
 import { rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { type Clock, settlesWithin } from '#base/clock.ts';
-import { CodedError } from '#base/errors.ts';
 import { controlFiles } from '#base/node-control.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import { callNode } from './control-channel.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { supervisorError } from './errors.ts';
 import { folderLock, removeReleasedLock } from './folder-lock.ts';
 import type { ChildHandle } from './launcher.ts';
 import { signalIfAlive } from './processes/process-info.ts';
@@ -41,7 +40,7 @@ export async function pause({ child, controlDir }: NodeProcess, node: string): P
   if (HAS_SIGNALS) return signalIfAlive(child.pid, 'SIGSTOP');
   if (controlDir !== null) clearPause(controlDir);
   const message = supervisorMessage('cannotPause', { node });
-  throw new CodedError<SupervisorErrorCode>('Unsupported', message);
+  throw supervisorError('Unsupported', message);
 }
 
 /** Returns whether the node will pause itself. The file is also how a later supervisor knows about the pause. */

@@ -1,7 +1,7 @@
 import { appendFile, mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { type Clock, settlesWithin } from '#base/clock.ts';
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import { sizeOf } from '#base/fs/file-size.ts';
 import { rotateIfLarger } from '#base/fs/log-rotation.ts';
 import type { Logger } from '#base/logger.ts';
@@ -10,7 +10,7 @@ import { Sequencer } from '#base/sequencer.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import { certificateFiles } from './certificates.ts';
 import type { ClusterDefinition, NodeDefinition } from './definition.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { supervisorError } from './errors.ts';
 import type { ChildExit, ChildHandle, Launcher, LaunchSpec } from './launcher.ts';
 import { clientUrl, type NodePaths, peerUrl } from './layout.ts';
 import type { LogTail } from './logs/log-tail.ts';
@@ -292,7 +292,7 @@ export class NodeSupervisor {
       await this.#tolerate(writeLaunchMark(paths.pidFile, command));
       if (this.#isShuttingDown()) {
         const message = supervisorMessage('startDuringShutdown', { node: node.name });
-        throw new CodedError<SupervisorErrorCode>('SupervisorEnds', message);
+        throw supervisorError('SupervisorEnds', message);
       }
       this.#hasControl = command.includes(CONTROL_FLAG);
       const launched = await launcher.launch(spec);
@@ -552,7 +552,7 @@ export class NodeSupervisor {
   async #forceExit(child: ChildHandle): Promise<void> {
     child.kill();
     if (await settlesWithin(KILL_DEADLINE_MS, this.#ended, this.#options.clock)) return;
-    throw new CodedError<SupervisorErrorCode>(
+    throw supervisorError(
       'StopFailed',
       supervisorMessage('unkillable', { node: this.#options.node.name, pid: child.pid }),
     );
@@ -562,10 +562,7 @@ export class NodeSupervisor {
     const child = this.#child;
     if (child === null) {
       const { name } = this.#options.node;
-      throw new CodedError<SupervisorErrorCode>(
-        'NodeNotRunning',
-        supervisorMessage('notRunning', { node: name }),
-      );
+      throw supervisorError('NodeNotRunning', supervisorMessage('notRunning', { node: name }));
     }
     return { child, controlDir: this.#hasControl ? this.#options.paths.controlDir : null };
   }

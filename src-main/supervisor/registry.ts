@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { readdir, rename, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { CodedError, errorMessage, systemErrorCode } from '#base/errors.ts';
+import { errorMessage, ifMissing, systemErrorCode } from '#base/errors.ts';
 import { cleanUp, sweepDiscarded } from '#base/fs/clean-up.ts';
 import { retryWhileHeld } from '#base/held-file.ts';
 import { Sequencer } from '#base/sequencer.ts';
@@ -17,7 +17,7 @@ import {
   readDefinition,
   writeDefinition,
 } from './definition.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { supervisorError } from './errors.ts';
 import { CLUSTERS_FOLDER } from './file-names.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { nodePaths } from './layout.ts';
@@ -109,10 +109,7 @@ export class ClusterRegistry {
     const known = ((await foldersIn(this.dataDir)) ?? []).includes(id);
     const definition = known ? await readDefinition(this.clusterDir(id)) : null;
     if (definition !== null) return definition;
-    throw new CodedError<SupervisorErrorCode>(
-      'ClusterNotFound',
-      supervisorMessage('noSuchCluster', { id }),
-    );
+    throw supervisorError('ClusterNotFound', supervisorMessage('noSuchCluster', { id }));
   }
 
   /** Throws DefinitionInvalid, PortInUse, NoFreePorts, ClusterExists. */
@@ -124,7 +121,7 @@ export class ClusterRegistry {
     const folders = (await foldersIn(this.dataDir)) ?? [];
     if (folders.length >= MAX_CLUSTERS) {
       const message = supervisorMessage('tooManyClusters', { count: MAX_CLUSTERS });
-      throw new CodedError<SupervisorErrorCode>('DefinitionInvalid', message);
+      throw supervisorError('DefinitionInvalid', message);
     }
     const { clusters } = await this.list();
     const saved = clusters.flatMap(portsOf);
@@ -207,7 +204,7 @@ export class ClusterRegistry {
     } catch (error) {
       if (systemErrorCode(error) !== 'EEXIST') throw error;
       const message = supervisorMessage('folderExists', { dir: this.clusterDir(id) });
-      throw new CodedError<SupervisorErrorCode>('ClusterExists', message, { cause: error });
+      throw supervisorError('ClusterExists', message, { cause: error });
     }
   }
 }
@@ -237,13 +234,9 @@ function clusterDirIn(dataDir: string, id: string): string {
 
 /** Returns null if no cluster has ever been created. */
 async function foldersIn(dataDir: string): Promise<string[] | null> {
-  try {
-    const entries = await readdir(join(dataDir, CLUSTERS_FOLDER), { withFileTypes: true });
-    return entries.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
-  } catch (error) {
-    if (systemErrorCode(error) === 'ENOENT') return null;
-    throw error;
-  }
+  const folder = join(dataDir, CLUSTERS_FOLDER);
+  const entries = await readdir(folder, { withFileTypes: true }).catch(ifMissing(null));
+  return entries?.filter((entry) => entry.isDirectory()).map((entry) => entry.name) ?? null;
 }
 
 /** Deletes the marker file last, so that an interrupted or failed deletion is resumed. */

@@ -3,11 +3,10 @@
  * Clients may still hold that revision, whatever the current data has.
  */
 import { join } from 'node:path';
-import { CodedError } from '#base/errors.ts';
 import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { setupMessage } from '#messages/setup.ts';
 import { readText } from './certificates.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { supervisorError } from './errors.ts';
 
 /** Stores the revision unless a higher one is stored, and returns the higher one. Throws DefinitionCorrupt. */
 export async function recordServedRevision(clusterDir: string, revision: number): Promise<number> {
@@ -15,7 +14,7 @@ export async function recordServedRevision(clusterDir: string, revision: number)
   const stored = (await readText(file))?.trim() ?? '0';
   if (!/^\d{1,16}$/.test(stored)) {
     const message = setupMessage('revisionUnreadable', { file });
-    throw new CodedError<SupervisorErrorCode>('DefinitionCorrupt', message);
+    throw supervisorError('DefinitionCorrupt', message);
   }
   if (revision <= Number(stored)) return Number(stored);
   await writeFileAtomic(file, `${revision}\n`);

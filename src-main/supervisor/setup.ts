@@ -1,6 +1,5 @@
 /** Applies a user's port, quota and flags to the definition of a cluster. */
 import { isAbsolute } from 'node:path';
-import { CodedError } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
 import { flagName, flagValue, mapPaths, normalizeFlag } from '#common/clusters/node-flags.ts';
 import { allRefusals, flagsByReason, setupMessage } from '#messages/setup.ts';
@@ -12,7 +11,7 @@ import {
   MAX_PORT,
   type NodeDefinition,
 } from './definition.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { supervisorError } from './errors.ts';
 import { DEFAULT_QUOTA_BYTES } from './limits.ts';
 
 /** A missing setting keeps its value. */
@@ -214,5 +213,5 @@ function autoCompactionIn(
 }
 
 function invalid(message: Text): Error {
-  return new CodedError<SupervisorErrorCode>('DefinitionInvalid', message);
+  return supervisorError('DefinitionInvalid', message);
 }

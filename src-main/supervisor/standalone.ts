@@ -1,4 +1,3 @@
-import { CodedError } from '#base/errors.ts';
 import type { ClientHost } from '#contract/clusters/client-host.ts';
 import { isSecure } from './certificates.ts';
 import { prepareDataDir } from './data-dir.ts';
@@ -9,7 +8,7 @@ import {
   readDefinition,
   writeDefinition,
 } from './definition.ts';
-import type { SupervisorErrorCode } from './errors.ts';
+import { supervisorError } from './errors.ts';
 import { InstanceLock } from './instance-lock.ts';
 import { DEFAULT_NODES } from './limits.ts';
 import { checkPorts, findFreeBlock, findPeerBase, UP_BASE_PORT } from './ports/ports.ts';
@@ -109,7 +108,7 @@ function checkSame(stored: ClusterDefinition, options: StandaloneOptions): void 
   const hint = 'Omit the flag to restart that cluster, or choose another folder with --data-dir.';
   const { dataDir, nodes, basePort } = options;
   if (nodes !== undefined && nodes !== stored.nodes.length) {
-    throw new CodedError<SupervisorErrorCode>(
+    throw supervisorError(
       'DefinitionInvalid',
       `${dataDir} holds a cluster of ${countNodes(stored.nodes.length)}, not of ${nodes}`,
       { hint },
@@ -117,7 +116,7 @@ function checkSame(stored: ClusterDefinition, options: StandaloneOptions): void 
   }
   const storedBase = stored.nodes[0]?.clientPort;
   if (basePort !== undefined && basePort !== storedBase) {
-    throw new CodedError<SupervisorErrorCode>(
+    throw supervisorError(
       'DefinitionInvalid',
       `${dataDir} holds a cluster with base port ${storedBase}, not ${basePort}`,
       { hint },
@@ -128,7 +127,7 @@ function checkSame(stored: ClusterDefinition, options: StandaloneOptions): void 
     const kept = settings[name as keyof StandaloneSettings];
     if (isSame(value, kept)) continue;
     if (isSame(value, LOCAL_TIMING) && isSame(kept, FORMER_LOCAL_TIMING)) continue;
-    throw new CodedError<SupervisorErrorCode>(
+    throw supervisorError(
       'DefinitionInvalid',
       `${dataDir} holds a cluster with other settings: ${name} is ${JSON.stringify(kept ?? false)}`,
       { hint },

@@ -1,9 +1,10 @@
+import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
-import { CodedError, systemErrorCode } from '#base/errors.ts';
+import { systemErrorCode } from '#base/errors.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import { listenAddresses, requireAddress } from '../client-host.ts';
 import type { ClusterDefinition, NodeDefinition } from '../definition.ts';
-import type { SupervisorErrorCode } from '../errors.ts';
+import { supervisorError } from '../errors.ts';
 import { LOOPBACK } from '../layout.ts';
 import { claimPorts } from './port-claims.ts';
 import { findPortOwner } from './port-owner.ts';
@@ -48,7 +49,7 @@ export async function probeClientPort(
 async function probeAt(host: string, port: number): Promise<string | null> {
   const server = createServer();
   try {
-    await listen(server, host, port);
+    await once(server.listen({ port, host, exclusive: true }), 'listening');
     return null;
   } catch (error) {
     return systemErrorCode(error) ?? 'unknown error';
@@ -110,11 +111,9 @@ async function findFree(
     if (problems.every((problem) => problem === null)) return base;
     release();
   }
-  throw new CodedError<SupervisorErrorCode>(
-    'NoFreePorts',
-    supervisorMessage('noFreePorts', { count: width, from }),
-    { hint: supervisorMessage('noFreePortsHint') },
-  );
+  throw supervisorError('NoFreePorts', supervisorMessage('noFreePorts', { count: width, from }), {
+    hint: supervisorMessage('noFreePortsHint'),
+  });
 }
 
 /** Returns the client ports of a cluster whose first one was chosen. */
@@ -160,7 +159,7 @@ export async function checkPorts(
     if (problem === null) continue;
     const step = supervisorMessage(kind, { port, node: node.name });
     if (problem !== 'EADDRINUSE') {
-      throw new CodedError<SupervisorErrorCode>(
+      throw supervisorError(
         'PortInUse',
         supervisorMessage('portUnusable', { step, code: problem }),
       );
@@ -170,17 +169,10 @@ export async function checkPorts(
       owner === null
         ? supervisorMessage('portInUse', { step })
         : supervisorMessage('portInUseBy', { step, ...owner });
-    throw new CodedError<SupervisorErrorCode>('PortInUse', message, {
+    throw supervisorError('PortInUse', message, {
       hint: supervisorMessage(kind === 'peerPort' ? 'peerPortInUseHint' : 'portInUseHint'),
     });
   }
-}
-
-function listen(server: Server, host: string, port: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen({ port, host, exclusive: true }, resolve);
-  });
 }
 
 function close(server: Server): Promise<void> {

@@ -2,13 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CodedError } from '#base/errors.ts';
 import { probeGuard } from '#base/fs/process-guard.ts';
 import { isAlive, processStat } from '#base/fs/process-stat.ts';
 import { CONTROL_FLAG, controlFiles } from '#base/node-control.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
 import { callNode } from '../control-channel.ts';
-import type { SupervisorErrorCode } from '../errors.ts';
+import { supervisorError } from '../errors.ts';
 import { folderLock } from '../folder-lock.ts';
 import type { NodePaths } from '../layout.ts';
 import { type PidFile, readPidFile } from './pid-file.ts';
@@ -114,5 +113,5 @@ export function stateUnknown(node: string, pid: number | null, paths: NodePaths)
           supervisorMessage('stateUnknown', { node, pid: String(pid) }),
           supervisorMessage('stateUnknownHint', { pid: String(pid) }),
         ];
-  return new CodedError<SupervisorErrorCode>('NodeStateUnknown', message, { hint });
+  return supervisorError('NodeStateUnknown', message, { hint });
 }

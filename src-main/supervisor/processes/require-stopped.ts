@@ -1,9 +1,8 @@
 /** The check that precedes deleting or moving a node's files. */
 import { existsSync } from 'node:fs';
-import { CodedError } from '#base/errors.ts';
 import { probeGuard } from '#base/fs/process-guard.ts';
 import { supervisorMessage } from '#messages/supervisor.ts';
-import type { SupervisorErrorCode } from '../errors.ts';
+import { supervisorError } from '../errors.ts';
 import { folderLock } from '../folder-lock.ts';
 import type { NodePaths } from '../layout.ts';
 import { findOrphan } from './orphans.ts';
@@ -17,11 +16,11 @@ export async function requireStopped(node: string, paths: NodePaths): Promise<vo
   if (pid === 'unknown') {
     const hint = supervisorMessage('noProcessListHint', { dir: paths.clusterDir });
     const message = supervisorMessage('noProcessList', { node });
-    throw new CodedError<SupervisorErrorCode>('ClusterRunning', message, { hint });
+    throw supervisorError('ClusterRunning', message, { hint });
   }
   const message = supervisorMessage('mayBeRunning', { node, pid });
   const hint = supervisorMessage('mayBeRunningHint', { pid });
-  throw new CodedError<SupervisorErrorCode>('ClusterRunning', message, { hint });
+  throw supervisorError('ClusterRunning', message, { hint });
 }
 
 /** Finds a process whose pid file is lost, or that the user has started on the folder. */

@@ -1,14 +1,13 @@
 /** The options of a cluster, which `clusters create`, `clusters restore`, `up` and `run` share. */
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { CodedError } from '#base/errors.ts';
 import { expandHome } from '#base/fs/home.ts';
 import { flagName, mapPaths, normalizeFlag } from '#common/clusters/node-flags.ts';
 import type { TimingPreset } from '#contract/clusters/local.ts';
 import type { SeedFile } from '#contract/clusters/setup.ts';
 import { IMPORT_ENCODINGS, IMPORT_FORMATS } from '#contract/keys/file-formats.ts';
 import type { Engine } from '#supervisor/definition.ts';
-import type { SupervisorErrorCode } from '#supervisor/errors.ts';
+import { supervisorError } from '#supervisor/errors.ts';
 import { clientHostOption, integer, nonEmpty } from '../options.ts';
 import { type Output, UsageError } from '../output/output.ts';
 
@@ -190,7 +189,7 @@ export async function engineOf({
   const { findEtcd, inspectEtcd } = await import('#supervisor/etcd-binary.ts');
   const path = text === 'etcd' ? await findEtcd() : resolve(text);
   if (path === null) {
-    throw new CodedError<SupervisorErrorCode>('EngineUnusable', 'there is no etcd on PATH', {
+    throw supervisorError('EngineUnusable', 'there is no etcd on PATH', {
       hint: 'install it, or give the path of the binary',
     });
   }

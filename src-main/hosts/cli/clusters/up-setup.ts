@@ -1,6 +1,5 @@
 /** Applies the options of `raftdeck up` to the cluster in its folder. */
 import { tmpdir } from 'node:os';
-import { CodedError } from '#base/errors.ts';
 import { requireAllowedFlags, tryFlags } from '#services/clusters/setup/flag-trial.ts';
 import {
   disarmAfterRaise,
@@ -18,7 +17,7 @@ import {
   readDefinition,
   TIMINGS,
 } from '#supervisor/definition.ts';
-import type { SupervisorErrorCode } from '#supervisor/errors.ts';
+import { supervisorError } from '#supervisor/errors.ts';
 import { clientUrl } from '#supervisor/layout.ts';
 import { nodesToMove } from '#supervisor/ports/peer-ports.ts';
 import { checkPorts } from '#supervisor/ports/ports.ts';
@@ -91,7 +90,7 @@ export async function updateStored(
   if (seed !== undefined && seed.path !== stored.seed?.path) {
     const message = `${site.dataDir} already holds a cluster, which was not created from ${seed.path}`;
     const hint = 'Omit --seed to restart that cluster, or use --throw-away or another --data-dir.';
-    throw new CodedError<SupervisorErrorCode>('DefinitionInvalid', message, { hint });
+    throw supervisorError('DefinitionInvalid', message, { hint });
   }
   const changed = await withOptions(site, stored, options, output);
   if (changed === stored) return;

@@ -1,10 +1,10 @@
 /** Checks a user's flags on a trial node, so that one attempt names every flag that cannot be used. */
-import { CodedError, errorMessage } from '#base/errors.ts';
+import { errorMessage } from '#base/errors.ts';
 import type { Text } from '#base/message.ts';
 import { flagName } from '#common/clusters/node-flags.ts';
 import { allRefusals, setupMessage } from '#messages/setup.ts';
 import type { ClusterSupervisor } from '#supervisor/cluster-supervisor.ts';
-import type { SupervisorErrorCode } from '#supervisor/errors.ts';
+import { supervisorError } from '#supervisor/errors.ts';
 import { type CurrentSettings, droppedFlags, readFlags } from '#supervisor/setup.ts';
 import { failure } from '../../shared/errors.ts';
 import { type TrialSettings, type TrialSite, withTrialNode } from './trial-node.ts';
@@ -33,7 +33,7 @@ export async function requireAllowedFlags(
   if (refusals.length === 0) return;
   const { rejection } = await tryUntilAccepted(site, { ...current, ...settings });
   const message = allRefusals(rejection === undefined ? refusals : [...refusals, rejection]);
-  throw new CodedError<SupervisorErrorCode>('DefinitionInvalid', message);
+  throw supervisorError('DefinitionInvalid', message);
 }
 
 /**

@@ -8,6 +8,15 @@ export function scoped<T extends Disposable>(resource: T): T & globalThis.Dispos
   return Object.assign(resource, { [Symbol.dispose]: () => resource.dispose() });
 }
 
+/** Returns one disposable that disposes of the given ones, in their order. */
+export function combined(...items: (Disposable | null)[]): Disposable {
+  return {
+    dispose: () => {
+      for (const item of items) item?.dispose();
+    },
+  };
+}
+
 /** Collects disposables and disposes of them in reverse order. */
 export class DisposableStore implements Disposable {
   #items: Disposable[] = [];

@@ -1,7 +1,7 @@
 import { encode } from '@msgpack/msgpack';
-import type { WebSocket } from 'ws';
+import { type WebSocket, WebSocketServer } from 'ws';
 import type { Logger } from '#base/logger.ts';
-import type { ServerFrame } from '#contract/wire.ts';
+import { MAX_FRAME_BYTES, type ServerFrame } from '#contract/wire.ts';
 import type { App } from '#services/app/app.ts';
 import { decodeFrame } from './frame-codec.ts';
 
@@ -15,6 +15,16 @@ const PING_MS = 30_000;
 
 const CLOSE_BAD_DATA = 1007;
 const CLOSE_VIOLATION = 1008;
+
+/** Creates a server for sockets that an HTTP server has accepted for an upgrade. */
+export function createSocketServer(): WebSocketServer {
+  return new WebSocketServer({
+    noServer: true,
+    maxPayload: MAX_FRAME_BYTES,
+    perMessageDeflate: false,
+    clientTracking: true,
+  });
+}
 
 /** Serves a session over a WebSocket, with one MessagePack frame per binary message. */
 export function serveClient(socket: WebSocket, app: App, logger: Logger): void {

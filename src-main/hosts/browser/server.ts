@@ -1,17 +1,15 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { WebSocketServer } from 'ws';
 import { CodedError, systemErrorCode } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
 import type { ContractErrorCode } from '#contract/errors.ts';
-import { MAX_FRAME_BYTES } from '#contract/wire.ts';
 import type { App } from '#services/app/app.ts';
 import { findPeerUser } from '#supervisor/ports/port-owner.ts';
 import { securityHeaders } from '../security/policy.ts';
 import type { StaticFiles } from '../security/static-files.ts';
 import { Access, isLoopbackHost, isSameOrigin } from './access.ts';
-import { serveClient } from './client.ts';
+import { createSocketServer, serveClient } from './client.ts';
 import { enterPage, NOT_BUILT_PAGE, UNAUTHORIZED_PAGE } from './pages.ts';
 
 const HOST = '127.0.0.1';
@@ -35,12 +33,7 @@ export class BrowserServer {
   readonly #logger: Logger;
   readonly #access = new Access();
   readonly #http: Server;
-  readonly #sockets = new WebSocketServer({
-    noServer: true,
-    maxPayload: MAX_FRAME_BYTES,
-    perMessageDeflate: false,
-    clientTracking: true,
-  });
+  readonly #sockets = createSocketServer();
 
   constructor(app: App, files: StaticFiles, logger: Logger) {
     this.#app = app;

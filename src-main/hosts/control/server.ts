@@ -7,12 +7,10 @@ import { timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { WebSocketServer } from 'ws';
 import { errorMessage } from '#base/errors.ts';
 import type { Logger } from '#base/logger.ts';
-import { MAX_FRAME_BYTES } from '#contract/wire.ts';
 import type { App } from '#services/app/app.ts';
-import { serveClient } from '../browser/client.ts';
+import { createSocketServer, serveClient } from '../browser/client.ts';
 import type { ControlAddress } from './address.ts';
 import type { AppAddress } from './browser-address.ts';
 import { newAddress, removeAddress, writeAddress } from './own-address.ts';
@@ -25,12 +23,7 @@ export class ControlServer {
   readonly #address: ControlAddress;
   readonly #logger: Logger;
   readonly #http: Server;
-  readonly #sockets = new WebSocketServer({
-    noServer: true,
-    maxPayload: MAX_FRAME_BYTES,
-    perMessageDeflate: false,
-    clientTracking: true,
-  });
+  readonly #sockets = createSocketServer();
 
   private constructor(
     app: App,

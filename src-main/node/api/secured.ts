@@ -1,4 +1,9 @@
-import type { CallContext, MethodImplementation, ServiceImplementation } from '../rpc/service.ts';
+import {
+  type CallContext,
+  intercept,
+  type MethodImplementation,
+  type ServiceImplementation,
+} from '../rpc/service.ts';
 import type { Authenticator } from './authenticator.ts';
 import type { Backend } from './backend.ts';
 import { toRpcError } from './errors.ts';
@@ -29,43 +34,11 @@ class AuthCheck {
 
   wrap(method: MethodImplementation): MethodImplementation {
     const rule = ruleOf(method.path);
-    const pass = <T>(
-      context: CallContext,
-      invoke: () => Promise<T>,
-      request?: Buffer,
-    ): Promise<T> =>
+    return intercept(method, (context, invoke, request) =>
       this.#isFresh(rule.needs) && this.#needsNoCheck(rule.callers, context)
         ? invoke()
-        : this.#admit(rule, context, request).then(invoke);
-    const { path } = method;
-    switch (method.kind) {
-      case 'unary': {
-        const { invoke } = method;
-        return {
-          kind: 'unary',
-          path,
-          invoke: (request, context) => pass(context, () => invoke(request, context), request),
-        };
-      }
-      case 'serverStream': {
-        const { invoke } = method;
-        return {
-          kind: 'serverStream',
-          path,
-          invoke: (request, responses, context) =>
-            pass(context, () => invoke(request, responses, context), request),
-        };
-      }
-      case 'bidi': {
-        const { invoke } = method;
-        return {
-          kind: 'bidi',
-          path,
-          invoke: (requests, responses, context) =>
-            pass(context, () => invoke(requests, responses, context)),
-        };
-      }
-    }
+        : this.#admit(rule, context, request).then(invoke),
+    );
   }
 
   /** Returns true if the call need not wait for the cluster. */

@@ -144,6 +144,46 @@ export interface ServiceImplementation {
   readonly methods: readonly MethodImplementation[];
 }
 
+/** Decides when and whether a call is passed on. `request` is undefined for a stream of requests. */
+type Interceptor = <T>(
+  context: CallContext,
+  invoke: () => Promise<T>,
+  request?: Buffer,
+) => Promise<T>;
+
+/** Returns a method whose calls go through `pass`. */
+export function intercept(method: MethodImplementation, pass: Interceptor): MethodImplementation {
+  const { path } = method;
+  switch (method.kind) {
+    case 'unary': {
+      const { invoke } = method;
+      return {
+        kind: 'unary',
+        path,
+        invoke: (request, context) => pass(context, () => invoke(request, context), request),
+      };
+    }
+    case 'serverStream': {
+      const { invoke } = method;
+      return {
+        kind: 'serverStream',
+        path,
+        invoke: (request, responses, context) =>
+          pass(context, () => invoke(request, responses, context), request),
+      };
+    }
+    case 'bidi': {
+      const { invoke } = method;
+      return {
+        kind: 'bidi',
+        path,
+        invoke: (requests, responses, context) =>
+          pass(context, () => invoke(requests, responses, context)),
+      };
+    }
+  }
+}
+
 export function unary<Request, Response>(
   descriptor: UnaryDescriptor<Request, Response>,
   handler: UnaryHandler<Request, Response>,

@@ -1,5 +1,5 @@
 import { type Clock, settlesWithin } from '#base/clock.ts';
-import type { Disposable } from '#base/disposable.ts';
+import { combined, type Disposable } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
 import { findConnectionOwners } from '#base/processes/connection-owners.ts';
 import { Sequencer } from '#base/sequencer.ts';
@@ -102,12 +102,7 @@ export class ClientInspector implements Disposable {
       const list = this.#list();
       if (list !== null) sink.push(list);
     });
-    return {
-      dispose: () => {
-        clients.dispose();
-        recording?.dispose();
-      },
-    };
+    return combined(clients, recording);
   }
 
   requests(input: StreamParsed<'clients.requests'>, sink: StreamSink<RequestBatch>): StreamSource {
@@ -220,12 +215,7 @@ export class ClientInspector implements Disposable {
       members = nodes.length;
     }, 'background');
     const rounds = this.#clientPoller.follow(onRound);
-    return {
-      dispose: () => {
-        interest.dispose();
-        rounds.dispose();
-      },
-    };
+    return combined(interest, rounds);
   }
 
   async #readRequests(): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Disposable } from '#base/disposable.ts';
+import { combined, type Disposable } from '#base/disposable.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { Removal } from '#contract/clusters/clusters.ts';
@@ -158,12 +158,7 @@ export class ClustersService {
   }
 
   follow(listener: (list: ClusterSummary[]) => void): Disposable {
-    const subscriptions = [this.#clusters.follow(listener), this.tests.poll()];
-    return {
-      dispose: () => {
-        for (const subscription of subscriptions) subscription.dispose();
-      },
-    };
+    return combined(this.#clusters.follow(listener), this.tests.poll());
   }
 
   async pauseLeaseExpiry(id: string, isPaused: boolean): Promise<ClusterSummary & Withdrawal> {

@@ -1,15 +1,13 @@
 /** The changes that a bulk operation makes, and how they are batched into transactions of bounded size. */
 import type { PlannedWrite } from '#contract/keys/plan.ts';
 import {
-  Compare,
-  Compare_CompareResult,
-  Compare_CompareTarget,
   DeleteRangeRequest,
   PutRequest,
   RangeRequest,
   type RequestOp,
   type TxnRequest,
 } from '#proto/etcd/rpc.ts';
+import { compareMod } from './keys.ts';
 
 /**
  * The default of etcd's --max-txn-ops, which counts compares and operations separately. A server with a lower limit
@@ -128,13 +126,7 @@ function changeBytes({ key, put }: BulkChange): number {
 /** Builds a transaction that applies all changes if every condition holds, and none otherwise. */
 export function toTxn(changes: readonly BulkChange[]): Partial<TxnRequest> {
   return {
-    compare: changes.map(({ key, expectModRevision }) => ({
-      ...Compare.create(),
-      key,
-      target: Compare_CompareTarget.MOD,
-      result: Compare_CompareResult.EQUAL,
-      targetUnion: { $case: 'modRevision', value: BigInt(expectModRevision) },
-    })),
+    compare: changes.map(({ key, expectModRevision }) => compareMod(key, expectModRevision)),
     success: changes.flatMap(toOp),
   };
 }

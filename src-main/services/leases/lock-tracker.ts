@@ -5,6 +5,7 @@
 
 import { compareBytes } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
+import { combined } from '#base/disposable.ts';
 import { isLockKey, lockNameOf } from '#common/leases/lock-keys.ts';
 import type { LeaseScope } from '#contract/leases/lease-scope.ts';
 import type { Contender, Lock, LockList } from '#contract/leases/locks.ts';
@@ -95,12 +96,7 @@ export function followLocks(
     if (error === null) sink.push(tracker.list());
     else if (!hasLoaded || poller.isBroken || isDenied(error)) sink.end(error);
   });
-  return {
-    dispose: () => {
-      poller.dispose();
-      tracker.dispose();
-    },
-  };
+  return combined(poller, tracker);
 }
 
 function isProven({ queue, hasWaitingWatch }: Tracked): boolean {

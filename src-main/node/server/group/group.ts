@@ -1,6 +1,6 @@
 import type { Logger } from '#base/logger.ts';
 import type { Principal } from '#proto/raftdeck/internal.ts';
-import { type Message, MessageType, type SnapshotHeader } from '#proto/raftdeck/raft.ts';
+import type { Message, SnapshotHeader } from '#proto/raftdeck/raft.ts';
 import type { BatchingStateMachine } from '../../apply/state-machine.ts';
 import type { InternalRequestBody } from '../../apply/types.ts';
 import type { NodeConfig } from '../../config.ts';
@@ -9,6 +9,7 @@ import type { NodeIo } from '../../io.ts';
 import { RaftNode } from '../../raft/index.ts';
 import { raftTiming } from '../../raft/timing.ts';
 import type { Role, SnapshotMeta } from '../../raft/types.ts';
+import { LOCAL_TYPES } from '../../raft/validate.ts';
 import type { Inspector } from '../inspect/inspector.ts';
 import { GROUP, type Opened } from '../start/bootstrap.ts';
 import { RaftDriver } from './driver.ts';
@@ -231,9 +232,3 @@ export class RaftGroup {
     return this.#deps.clock.nowMs() + this.requestTimeoutMs;
   }
 }
-
-const LOCAL_TYPES: ReadonlySet<MessageType> = new Set([
-  MessageType.SNAPSHOT_STATUS,
-  MessageType.UNREACHABLE,
-  MessageType.TRANSFER_LEADER,
-]);

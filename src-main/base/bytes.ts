@@ -20,6 +20,17 @@ export function successor(key: Uint8Array): Buffer {
   return next;
 }
 
+/** Converts a key to a unique string, one character per byte. */
+export function nameOf(key: Uint8Array): string {
+  const bytes = Buffer.isBuffer(key) ? key : Buffer.from(key.buffer, key.byteOffset, key.length);
+  return bytes.toString('latin1');
+}
+
+/** The inverse of `nameOf`. */
+export function keyOf(name: string): Buffer {
+  return Buffer.from(name, 'latin1');
+}
+
 /** A 64-bit id as etcd's tools print it: lower-case hex without leading zeros. */
 export function idToHex(id: bigint): string {
   return BigInt.asUintN(64, id).toString(16);

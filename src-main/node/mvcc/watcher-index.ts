@@ -1,3 +1,4 @@
+import { nameOf } from '#base/bytes.ts';
 import { IntervalTree } from './interval-tree.ts';
 import { isEmptyRange, isOpenEnd } from './key-range.ts';
 import type { MvccRange } from './types.ts';
@@ -17,7 +18,7 @@ export class WatcherIndex<T extends { readonly range: MvccRange }> {
     this.#size++;
     const { key, end } = watcher.range;
     if (end === undefined) {
-      const name = latin1(key);
+      const name = nameOf(key);
       this.#keys.getOrInsertComputed(name, () => new Set()).add(watcher);
     } else if (!isEmptyRange(watcher.range)) {
       this.#ranges.add(key, isOpenEnd(end) ? undefined : end, watcher);
@@ -29,7 +30,7 @@ export class WatcherIndex<T extends { readonly range: MvccRange }> {
     this.#size--;
     const { key, end } = watcher.range;
     if (end === undefined) {
-      const name = latin1(key);
+      const name = nameOf(key);
       const same = this.#keys.get(name);
       same?.delete(watcher);
       if (same?.size === 0) this.#keys.delete(name);
@@ -41,14 +42,9 @@ export class WatcherIndex<T extends { readonly range: MvccRange }> {
   /** `visit` must not modify the index. */
   at(key: Uint8Array, visit: (watcher: T) => void): void {
     if (this.#keys.size > 0) {
-      const same = this.#keys.get(latin1(key));
+      const same = this.#keys.get(nameOf(key));
       if (same !== undefined) for (const watcher of same) visit(watcher);
     }
     if (this.#ranges.size > 0) this.#ranges.at(key, visit);
   }
-}
-
-function latin1(key: Uint8Array): string {
-  const bytes = Buffer.isBuffer(key) ? key : Buffer.from(key.buffer, key.byteOffset, key.length);
-  return bytes.toString('latin1');
 }

@@ -1,3 +1,4 @@
+import { nameOf } from '#base/bytes.ts';
 import { OverlayCursor } from './overlay-cursor.ts';
 import { type OverlayValue, type RowAddress, RowMemory, type TOMBSTONE } from './row-memory.ts';
 import { leafIndex, lowerBound } from './row-order.ts';
@@ -179,9 +180,4 @@ export class Overlay {
     this.#size++;
     this.#dataBytes += this.#rows.dataBytes(address);
   }
-}
-
-/** Converts a key to a unique string, one character per byte. */
-function nameOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }

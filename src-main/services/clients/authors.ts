@@ -1,3 +1,4 @@
+import { nameOf } from '#base/bytes.ts';
 import { RecentMap } from '#base/recent-map.ts';
 import { bytesIn, fieldsIn } from '#common/clients/fields.ts';
 import { covers, isChange } from '#common/clients/spans.ts';
@@ -147,8 +148,4 @@ function remember(authors: RecentMap<string, Author>, key: Uint8Array, author: A
   const name = nameOf(key);
   // Nodes are read one after another, so an earlier write may arrive later.
   if ((authors.get(name)?.revision ?? 0) < author.revision) authors.set(name, author);
-}
-
-function nameOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
-import { equalBytes } from '#base/bytes.ts';
+import { equalBytes, nameOf } from '#base/bytes.ts';
 import { hasCode } from '#base/errors.ts';
 import { type WrittenLease, writtenLease } from '#common/leases/written-lease.ts';
 import { allows, decide, isWrite, withholdsLeased } from '#common/plans/verdict.ts';
@@ -29,7 +29,6 @@ import type { PlanEtcd } from '../keys/bulk/bulk-plan.ts';
 import { copyChange } from '../keys/bulk/copy-plan.ts';
 import { type Decision, PlanTally } from '../keys/bulk/plan-tally.ts';
 import type { BulkChange } from '../keys/bulk-change.ts';
-import { nameOf } from '../keys/key-lookup.ts';
 import { UsableLeases } from '../keys/usable-leases.ts';
 import { failure } from '../shared/errors.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';

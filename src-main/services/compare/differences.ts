@@ -1,5 +1,6 @@
 /** The result of a comparison, on disk. It includes the values, so that it can be applied after a compaction. */
 
+import { nameOf } from '#base/bytes.ts';
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
 import { type DeletionMark, deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { summarize } from '#common/values/summary.ts';
@@ -14,7 +15,6 @@ import type {
   SideName,
 } from '#contract/compare/compare.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
-import { nameOf } from '../keys/key-lookup.ts';
 import { Spool } from '../shared/spool.ts';
 import type { ValueDecoder } from '../values/value-decoder.ts';
 import { type Difference, kindOf } from './merge.ts';

@@ -1,5 +1,5 @@
 /** Finds what a copy to etcd cannot carry over. */
-import { compareBytes, startsWith } from '#base/bytes.ts';
+import { compareBytes, nameOf, startsWith } from '#base/bytes.ts';
 import type { ObstacleKind, Obstacles } from '#contract/compare/obstacles.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyMetadata, ZooKeeperAcl } from '#contract/keys/metadata.ts';
@@ -8,7 +8,7 @@ import { RemoteError } from '#remote/errors.ts';
 import type { KeyStore, ReadOptions } from '#remote/stores/key-store.ts';
 import { scopeTest } from '../keys/bulk/bulk-plan.ts';
 import { listedRange } from '../keys/key-list.ts';
-import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
+import { KeyLookup } from '../keys/key-lookup.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import { coveringPrefix, READ_KEYS } from '../keys/store-keys.ts';
 

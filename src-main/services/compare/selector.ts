@@ -1,7 +1,8 @@
 /** Works out which differences the steps of a selection leave selected. */
+
+import { nameOf } from '#base/bytes.ts';
 import type { CompareFilter, SelectionStep } from '#contract/compare/compare.ts';
 import { folderOf } from '#contract/compare/kinds.ts';
-import { nameOf } from '../keys/key-lookup.ts';
 
 /** Returns the differences of a block that pass a test, in their order. */
 export type BlockFilter<T> = (block: readonly T[]) => Promise<T[]>;

@@ -1,5 +1,5 @@
 /** Finds exactly the keys that revisions changed, whatever a page of the history has listed for them. */
-import { compareBytes } from '#base/bytes.ts';
+import { compareBytes, keyOf, nameOf } from '#base/bytes.ts';
 import { hasCode } from '#base/errors.ts';
 import { crosses } from '#base/threshold.ts';
 import type { CallParsed } from '#contract/calls.ts';
@@ -10,7 +10,6 @@ import type {
   RevisionSpan,
   SelectedRevision,
 } from '#contract/history/history.ts';
-import { keyOf, nameOf } from '../keys/key-lookup.ts';
 import { revisionNow } from '../keys/keys.ts';
 import { KeyListing } from '../keys/revisions/key-listing.ts';
 import { planCheapReplay } from '../keys/revisions/replay-guard.ts';

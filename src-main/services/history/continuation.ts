@@ -8,6 +8,8 @@
  * The three deletions keep the selection's pace, and are enough for a batch. The edit is a single change of another
  * kind. The last deletion is in the same folder, but is alone and too far away. The result only causes a warning.
  */
+
+import { nameOf } from '#base/bytes.ts';
 import {
   isHeartbeat,
   keyCount,
@@ -16,7 +18,6 @@ import {
 } from '#common/changes/run-rules.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { ChangeKind, HistoryEntry } from '#contract/history/history.ts';
-import { nameOf } from '../keys/key-lookup.ts';
 
 /** The first or the last selected revision. */
 export interface SelectionEnd {

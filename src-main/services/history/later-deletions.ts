@@ -2,10 +2,11 @@
  * Finds the keys that were deleted again after a selection. Their present state cannot show that, because a key that
  * was created and deleted since looks the same as one that has not changed.
  */
+
+import { nameOf } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import { sharedPrefix } from '#common/keys/folders.ts';
 import type { KeyChange, RevisionSpan } from '#contract/history/history.ts';
-import { nameOf } from '../keys/key-lookup.ts';
 import { planCheapReplay } from '../keys/revisions/replay-guard.ts';
 import { type HistorySource, replayChanges } from './events.ts';
 import { listedRanges, readableUnder } from './listed-ranges.ts';

@@ -1,5 +1,6 @@
 /** Reads the unselected changes around a selection, whatever the caller's filter and search leave out. */
 
+import { keyOf, nameOf } from '#base/bytes.ts';
 import { fallbackOn } from '#base/errors.ts';
 import { gapsOf, MAX_PAUSE, MIN_RUN_ENTRIES, PACE_FACTOR } from '#common/changes/run-rules.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
@@ -11,7 +12,7 @@ import {
   type RevisionSpan,
   type SelectedRevision,
 } from '#contract/history/history.ts';
-import { KeyLookup, keyOf, nameOf } from '../keys/key-lookup.ts';
+import { KeyLookup } from '../keys/key-lookup.ts';
 import { KeyListing } from '../keys/revisions/key-listing.ts';
 import {
   findContinuation,

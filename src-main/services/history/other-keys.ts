@@ -1,10 +1,10 @@
 /** Finds what a revert leaves in place: keys outside its filter, the copies of a move, and neighbouring changes. */
 
+import { keyOf, nameOf } from '#base/bytes.ts';
 import { hasCode } from '#base/errors.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { OtherKeys } from '#contract/history/history.ts';
-import { keyOf, nameOf } from '../keys/key-lookup.ts';
 import { revisionNow } from '../keys/keys.ts';
 import { KeyListing } from '../keys/revisions/key-listing.ts';
 import {

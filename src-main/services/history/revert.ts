@@ -1,7 +1,7 @@
 /** Plans the writes that revert a selection of revisions. The plan reads fixed revisions, so the run repeats the preview. */
 
 import { createHash } from 'node:crypto';
-import { compareBytes } from '#base/bytes.ts';
+import { compareBytes, nameOf } from '#base/bytes.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import type { RevertCheck, RevertVerdict } from '#contract/history/history.ts';
 import type { StreamParsed } from '#contract/streams.ts';
@@ -10,7 +10,7 @@ import type { KeyValue } from '#proto/etcd/kv.ts';
 import { locate } from '../compare/scan.ts';
 import { PlanTally } from '../keys/bulk/plan-tally.ts';
 import { type BulkChange, writeOf } from '../keys/bulk-change.ts';
-import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
+import { KeyLookup } from '../keys/key-lookup.ts';
 import { UsableLeases } from '../keys/usable-leases.ts';
 import { failure } from '../shared/errors.ts';
 import { encodeRecord } from '../shared/record-format.ts';

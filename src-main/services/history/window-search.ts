@@ -1,11 +1,11 @@
 /** Finds the newest entries of one replayed window that pass a filter, with bounded memory, reads and time. */
 import { setImmediate } from 'node:timers/promises';
+import { nameOf } from '#base/bytes.ts';
 import { hasCode } from '#base/errors.ts';
 import type { ChangeFilter, FilteredChange } from '#common/changes/change-filter.ts';
 import { isTooLarge } from '#common/values/summary-sizes.ts';
 import type { HistoryEntry, KeyChange } from '#contract/history/history.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
-import { nameOf } from '../keys/key-lookup.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { addChange, emptyEntry, markMatch } from './entry.ts';
 import type { HistorySource } from './events.ts';

@@ -1,7 +1,7 @@
+import { keyOf, nameOf } from '#base/bytes.ts';
 import { storesMessage } from '#messages/stores.ts';
 import type { KeyStore } from '#remote/stores/key-store.ts';
 import { failure } from '../shared/errors.ts';
-import { keyOf, nameOf } from './key-lookup.ts';
 
 /** The names of this many keys take about 200 MB. */
 const MAX_KEYS = 2_000_000;

@@ -1,4 +1,4 @@
-import { compareBytes, successor } from '#base/bytes.ts';
+import { compareBytes, nameOf, successor } from '#base/bytes.ts';
 import { crosses } from '#base/threshold.ts';
 import type { KeyAccess } from '#common/users/key-access.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
@@ -119,13 +119,4 @@ function nextLimit(rows: readonly KeyValue[], wanted: number): number {
   const bytes = rows.reduce((sum, { key, value }) => sum + key.length + value.length, 1);
   const fitting = Math.floor((MAX_BYTES * rows.length) / bytes);
   return Math.max(1, Math.min(Math.ceil(wanted), fitting, MAX_ROWS));
-}
-
-export function nameOf(key: Uint8Array): string {
-  return Buffer.from(key).toString('latin1');
-}
-
-/** The inverse of `nameOf`. */
-export function keyOf(name: string): Buffer {
-  return Buffer.from(name, 'latin1');
 }

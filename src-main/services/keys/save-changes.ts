@@ -1,4 +1,6 @@
 /** Saves changes to several keys atomically or, with the user's consent, in as many transactions as the server needs. */
+
+import { nameOf } from '#base/bytes.ts';
 import type { KeyChange, SaveResult, SaveStop } from '#contract/keys/save.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { TxnResponse } from '#proto/etcd/rpc.ts';
@@ -10,7 +12,6 @@ import { mapInParallel } from '../shared/parallel.ts';
 import { RoleCheck } from '../users/role-check.ts';
 import { type BulkChange, toReads, toTxn } from './bulk-change.ts';
 import type { AppliedEdit, EditCluster } from './key-edit.ts';
-import { nameOf } from './key-lookup.ts';
 
 /** The keys are read separately, because a transaction of reads could exceed the server's limit too. */
 const MAX_PARALLEL_READS = 32;

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
-import { prefixEnd } from '#base/bytes.ts';
+import { keyOf, nameOf, prefixEnd } from '#base/bytes.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { UnreadableKeys } from '#contract/clusters/summary.ts';
 import type { KeyLevel } from '#contract/keys/level.ts';
@@ -18,7 +18,6 @@ import {
 import { isTree, type KeyStore } from '#remote/stores/key-store.ts';
 import { failure } from '../shared/errors.ts';
 import { KeyIndex, positionOf } from './key-index.ts';
-import { keyOf, nameOf } from './key-lookup.ts';
 import { isBefore } from './key-seek.ts';
 import { toRow } from './keys.ts';
 import { NO_END } from './range-cursor.ts';

@@ -1,10 +1,11 @@
 /** Lists one level of ZooKeeper's tree, with one request for the names and one for each node of the page. */
+
+import { keyOf, nameOf } from '#base/bytes.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import type { KeyLevel, KeyLevelEntry } from '#contract/keys/level.ts';
 import { KeyValue } from '#proto/etcd/kv.ts';
 import type { ChildCount, TreeStore } from '#remote/stores/key-store.ts';
 import { positionOf } from './key-index.ts';
-import { keyOf, nameOf } from './key-lookup.ts';
 import { toRow } from './keys.ts';
 
 export const NODE_SEPARATOR = '/';

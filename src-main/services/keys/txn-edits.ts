@@ -1,8 +1,10 @@
 /** Records the writes of a user's transaction, so that it can be undone. */
+
+import { nameOf } from '#base/bytes.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { RequestOp, TxnResponse } from '#proto/etcd/rpc.ts';
 import type { AppliedEdit, EditCluster } from './key-edit.ts';
-import { KeyLookup, nameOf } from './key-lookup.ts';
+import { KeyLookup } from './key-lookup.ts';
 
 /** The undo of an edit checks its keys one by one. A larger transaction can be reverted from the server's history. */
 const MAX_RECORDED_KEYS = 200;

@@ -1,5 +1,6 @@
 /** Exports stored objects as YAML that kubectl accepts. It holds one page of objects in memory at a time. */
 
+import { nameOf } from '#base/bytes.ts';
 import { hasCode } from '#base/errors.ts';
 import {
   type ChangeNote,
@@ -9,7 +10,6 @@ import {
 } from '#contract/kubernetes/manifests.ts';
 import { kubernetesMessage } from '#messages/kubernetes.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
-import { nameOf } from '../keys/key-lookup.ts';
 import type { JsonObject } from '../kubernetes-codec/json.ts';
 import { mask } from '../kubernetes-codec/mask.ts';
 import { toYaml } from '../kubernetes-codec/yaml.ts';

@@ -1,7 +1,6 @@
 /** Selects listed keys. A deleted key is read as it was before its deletion. */
-import { compareBytes, successor } from '#base/bytes.ts';
+import { compareBytes, nameOf, successor } from '#base/bytes.ts';
 import { storePrefixOf } from '#common/kubernetes/store.ts';
-import { nameOf } from '../keys/key-lookup.ts';
 import { pathIn } from './object-keys.ts';
 import { Selection } from './selection.ts';
 import type { StoreReader } from './store-reader.ts';

@@ -1,5 +1,4 @@
-import type { KeyRange } from '#base/bytes.ts';
-import { nameOf } from '../keys/key-lookup.ts';
+import { type KeyRange, nameOf } from '#base/bytes.ts';
 import { ManifestNotes } from './manifest-notes.ts';
 import { DEFINITIONS } from './object-keys.ts';
 import { intersect, only } from './readable-ranges.ts';

@@ -1,9 +1,9 @@
-import { compareBytes, type KeyRange, prefixEnd, successor } from '#base/bytes.ts';
+import { compareBytes, type KeyRange, nameOf, prefixEnd, successor } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import { CodedError, fallbackOn, hasCode } from '#base/errors.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { KeyLookup, nameOf } from '../keys/key-lookup.ts';
+import { KeyLookup } from '../keys/key-lookup.ts';
 import { scanPages } from '../keys/paged-scan.ts';
 import { findDeletions } from '../keys/revisions/deletion-revisions.ts';
 import { replayDeletions } from '../keys/revisions/deletion-search.ts';

@@ -1,11 +1,10 @@
 /** Finds the leases of the keys that a restricted user may read, by listing those keys again and again. */
-import type { KeyRange } from '#base/bytes.ts';
+import { type KeyRange, nameOf } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import type { LeaseScope } from '#contract/leases/lease-scope.ts';
 import { ResponseHeader } from '#proto/etcd/rpc.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { withLeases } from '../keys/key-leases.ts';
-import { nameOf } from '../keys/key-lookup.ts';
 import { FIRST_KEY } from '../keys/keys.ts';
 import { PAGE_TIMEOUT_MS, scanPages } from '../keys/paged-scan.ts';
 import { readStoreSize } from '../keys/revisions/replay-cost.ts';

@@ -3,6 +3,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { nameOf } from '#base/bytes.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { EXPORT_FORMATS, type ExportFormat, exportFormatOf } from '#contract/keys/file-formats.ts';
 import type { ExportItem } from '#contract/keys/transfer.ts';
@@ -151,7 +152,6 @@ async function readDecoded(
   const { decoderFor, readPages } = await import('./decode.ts');
   const { DECODED_HEAD, decodedEntry } = await import('#services/keys/files/write-decoded.ts');
   const { namedKeys } = await import('#services/keys/bulk/bulk-plan.ts');
-  const { nameOf } = await import('#services/keys/key-lookup.ts');
   const decode = await decoderFor(target, { ...flags, decode: language });
   if (language === 'yaml') await take(DECODED_HEAD, 0, 0);
   let keys = 0;

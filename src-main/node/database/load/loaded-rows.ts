@@ -1,5 +1,5 @@
 import { assert } from '#base/assert.ts';
-import { compareBytes } from '#base/bytes.ts';
+import { compareBytes, nameOf } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
 import type { MvccRange } from '../../mvcc/types.ts';
 import { Overlay } from '../../storage/overlay.ts';
@@ -17,7 +17,7 @@ import {
   type TableName,
 } from '../../storage/types.ts';
 import type { LoadedKey } from '../version-rows.ts';
-import { MissingRows, nameOf, nameOfRange, type Span } from './missing-rows.ts';
+import { MissingRows, nameOfRange, type Span } from './missing-rows.ts';
 
 /**
  * Thrown on a read of a row that is not loaded, after recording the row as missing. It is frequent, so one instance is

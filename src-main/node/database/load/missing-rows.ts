@@ -1,3 +1,4 @@
+import { nameOf } from '#base/bytes.ts';
 import type { MvccRange } from '../../mvcc/types.ts';
 import type { LoadedKey } from '../version-rows.ts';
 
@@ -21,12 +22,6 @@ export interface WantedSpan extends Span {
   limit: number;
   values: boolean;
   sink?: KeySink | undefined;
-}
-
-/** Converts a key to a unique string, one character per byte. */
-export function nameOf(key: Uint8Array): string {
-  const bytes = Buffer.isBuffer(key) ? key : Buffer.from(key.buffer, key.byteOffset, key.length);
-  return bytes.toString('latin1');
 }
 
 export function nameOfRange({ key, end }: MvccRange): string {

@@ -2,6 +2,8 @@
  * Encodes the column `log.events`. Each event is its revision key, a length, and a row as in
  * storage/schema/revisions.ts.
  */
+
+import { nameOf } from '#base/bytes.ts';
 import {
   isDelete,
   previousMain,
@@ -13,7 +15,6 @@ import {
   revisionSub,
   revisionUserKey,
 } from '../../storage/schema/revisions.ts';
-import { nameOf } from '../load/missing-rows.ts';
 
 const LENGTH_BYTES = 4;
 

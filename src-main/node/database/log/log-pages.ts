@@ -1,3 +1,4 @@
+import { nameOf } from '#base/bytes.ts';
 import { numbersOf, versionValue } from '../../storage/schema/current.ts';
 import {
   encodePut,
@@ -9,7 +10,6 @@ import {
 } from '../../storage/schema/revisions.ts';
 import { arrayOf } from '../binary.ts';
 import { BATCH_NAME, decodeBatchName } from '../head.ts';
-import { nameOf } from '../load/missing-rows.ts';
 import type { Session, Statement } from '../session.ts';
 import { keyOf, VERSION_COLUMNS } from '../version-rows.ts';
 import { decodeEvents, type LogEvent } from './log-events.ts';

@@ -1,3 +1,4 @@
+import { nameOf } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import type { Logger } from '#base/logger.ts';
 import { type Change, KvState } from '../../mvcc/kv-state.ts';
@@ -16,7 +17,6 @@ import type { Connections } from '../connections.ts';
 import type { HeadTracker } from '../head-tracker.ts';
 import { LoadedCounts } from '../load/loaded-counts.ts';
 import { LoadedRows } from '../load/loaded-rows.ts';
-import { nameOf } from '../load/missing-rows.ts';
 import type { Outage } from '../outage.ts';
 import type { Settings } from '../settings.ts';
 import { readShardedPage } from '../sharded/event-log.ts';

@@ -1,6 +1,6 @@
+import { nameOf } from '#base/bytes.ts';
 import { CURRENT_BYTES } from '../../storage/schema/current.ts';
 import { isDelete, revisionUserKey, versionOf } from '../../storage/schema/revisions.ts';
-import { nameOf } from '../load/missing-rows.ts';
 import { decodeEvents, type LogEvent } from '../log/log-events.ts';
 import { type Version, VersionRing } from './version-ring.ts';
 

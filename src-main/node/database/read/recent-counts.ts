@@ -1,6 +1,5 @@
-import { compareBytes } from '#base/bytes.ts';
+import { compareBytes, nameOf } from '#base/bytes.ts';
 import type { MvccRange } from '../../mvcc/types.ts';
-import { nameOf } from '../load/missing-rows.ts';
 
 const MAX_COUNTS = 1_000;
 

@@ -1,6 +1,6 @@
 /* Writes a batch to sharded tables. A coordinator can route only simple statements, so each table gets its own. */
 
-import { nameOf } from '../load/missing-rows.ts';
+import { nameOf } from '#base/bytes.ts';
 import { encodeEvents, withoutInnerVersions } from '../log/log-events.ts';
 import type { Statement } from '../session.ts';
 import { VERSION_COLUMNS } from '../version-rows.ts';

@@ -1,3 +1,4 @@
+import { nameOf } from '#base/bytes.ts';
 import { numbersOf, versionValue } from '../../storage/schema/current.ts';
 import {
   encodePut,
@@ -6,7 +7,6 @@ import {
   revisionUserKey,
 } from '../../storage/schema/revisions.ts';
 import type { Row } from '../../storage/types.ts';
-import { nameOf } from '../load/missing-rows.ts';
 import type { LogEvent } from '../log/log-events.ts';
 import type { LogPage } from '../log/log-pages.ts';
 import type { Session } from '../session.ts';

@@ -1,3 +1,4 @@
+import { nameOf } from '#base/bytes.ts';
 import {
   currentCreate,
   currentLease,
@@ -19,7 +20,6 @@ import { arrayOf, type Element } from '../binary.ts';
 import { prepared } from '../connections.ts';
 import { HEAD_TABLE, type Head } from '../head.ts';
 import type { LoadedRows } from '../load/loaded-rows.ts';
-import { nameOf } from '../load/missing-rows.ts';
 import { encodeEvents, isMove, type LogEvent, withoutInnerVersions } from '../log/log-events.ts';
 import type { SqlValue, Statement } from '../session.ts';
 import { SETTINGS } from '../settings.ts';

@@ -1,8 +1,9 @@
 /** Finds the earlier versions of rarely written keys, because the last write of a key may only repeat a harmful one. */
+
+import { keyOf } from '#base/bytes.ts';
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
 import { foldersOfName } from '#common/keys/folders.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
-import { keyOf } from '../../keys/key-lookup.ts';
 import {
   byName,
   type KeyListing,

@@ -1,5 +1,5 @@
 /** Finds the changes of many nearby revisions from lists of keys, at about the cost of one comparison of two lists. */
-import { type KeyRange, startsWith } from '#base/bytes.ts';
+import { type KeyRange, keyOf, nameOf, startsWith } from '#base/bytes.ts';
 import { firstIndex } from '#base/first-index.ts';
 import { foldersOfName, sharedPrefix } from '#common/keys/folders.ts';
 import type {
@@ -8,7 +8,6 @@ import type {
   RevisionSpan,
   SelectedRevision,
 } from '#contract/history/history.ts';
-import { keyOf, nameOf } from '../../keys/key-lookup.ts';
 import { findDeletions } from '../../keys/revisions/deletion-revisions.ts';
 import {
   byName,

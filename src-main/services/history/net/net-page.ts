@@ -3,11 +3,11 @@
  * and counts of keys, so their cost grows with the number of keys, and not with the number or the size of the writes.
  */
 
+import { keyOf } from '#base/bytes.ts';
 import { hasCode } from '#base/errors.ts';
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
 import type { HistoryPage, RevisionSpan } from '#contract/history/history.ts';
 import type { HistoryBounds } from '#contract/keys/past.ts';
-import { keyOf } from '../../keys/key-lookup.ts';
 import { historyBounds } from '../../keys/revisions/history-bounds.ts';
 import {
   byName,

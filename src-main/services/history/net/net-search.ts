@@ -1,8 +1,9 @@
 /** Applies the hidden keys and the words of a search to net changes, whose values have not been read. */
+
+import { keyOf } from '#base/bytes.ts';
 import type { ChangeFilter } from '#common/changes/change-filter.ts';
 import type { HistoryEntry, KeyChange } from '#contract/history/history.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { keyOf } from '../../keys/key-lookup.ts';
 import type { ListedKey } from '../../keys/revisions/key-listing.ts';
 import { inParallel } from '../../shared/parallel.ts';
 import { addChange, emptyEntry, markMatch, readValues } from '../entry.ts';

@@ -1,5 +1,5 @@
+import { nameOf } from '#base/bytes.ts';
 import { type BulkStep, requestBytes, StepBatcher } from '../bulk-change.ts';
-import { nameOf } from '../key-lookup.ts';
 import { MAX_BYTES_IN_FLIGHT, type WriteWindow } from './write-window.ts';
 
 /** The steps of one transaction. */

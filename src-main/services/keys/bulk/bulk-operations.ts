@@ -1,5 +1,6 @@
 /** Runs the bulk operations of one cluster, one at a time. Each operation can be resumed and undone. */
 
+import { nameOf } from '#base/bytes.ts';
 import { type Clock, sleep, systemClock } from '#base/clock.ts';
 import { type Disposable, DisposableStore } from '#base/disposable.ts';
 import { Emitter } from '#base/emitter.ts';
@@ -21,7 +22,6 @@ import type { ClusterAccess } from '../../users/access.ts';
 import { RoleCheck } from '../../users/role-check.ts';
 import type { BulkChange } from '../bulk-change.ts';
 import type { AppliedEdit } from '../key-edit.ts';
-import { nameOf } from '../key-lookup.ts';
 import type { ReplayPolicy } from '../revisions/replay-policy.ts';
 import { bulkSteps, checkBulk, type PlanEtcd, withGrantedLease } from './bulk-plan.ts';
 import type { RunProgress } from './bulk-progress.ts';

@@ -1,6 +1,6 @@
 /** Plans a bulk operation key by key, both for the preview and for the run. */
 
-import { compareBytes, successor } from '#base/bytes.ts';
+import { compareBytes, nameOf, successor } from '#base/bytes.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { writtenLease } from '#common/leases/written-lease.ts';
 import { decide, isWrite } from '#common/plans/verdict.ts';
@@ -18,7 +18,7 @@ import type { BulkChange, BulkStep } from '../bulk-change.ts';
 import { grantLease } from '../key-edit.ts';
 import { KEYS_WITH_LEASES } from '../key-leases.ts';
 import { listedRange } from '../key-list.ts';
-import { KeyLookup, nameOf } from '../key-lookup.ts';
+import { KeyLookup } from '../key-lookup.ts';
 import { countAll, isBefore } from '../key-seek.ts';
 import { revisionNow } from '../keys.ts';
 import { scanPages } from '../paged-scan.ts';

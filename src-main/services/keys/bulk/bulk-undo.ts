@@ -1,7 +1,7 @@
 /** Inverts an operation: each key is restored to its previous state, unless it has changed since. */
 
+import { nameOf } from '#base/bytes.ts';
 import type { BulkChange, BulkStep } from '../bulk-change.ts';
-import { nameOf } from '../key-lookup.ts';
 import type { OperationFile } from './operation-file.ts';
 import type { OwnWrites } from './own-writes.ts';
 

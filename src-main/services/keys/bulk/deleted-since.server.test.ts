@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { nameOf } from '#base/bytes.ts';
 import { systemClock } from '#base/clock.ts';
 import { runInProcess } from '#hosts/cli/testing/in-process.ts';
 import { Access } from '#remote/access.ts';
@@ -9,7 +10,6 @@ import { TestFront } from '#remote/testing/front.ts';
 import { startMember, type TestMember } from '#test/support/cluster.ts';
 import { inFull } from '#test/support/full.ts';
 import { creations, newFolder } from '../../testing/bulk.ts';
-import { nameOf } from '../key-lookup.ts';
 import { runBulk } from './bulk-runner.ts';
 import { deletedSince } from './deleted-since.ts';
 

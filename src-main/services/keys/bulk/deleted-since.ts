@@ -1,9 +1,8 @@
-import { compareBytes, successor } from '#base/bytes.ts';
+import { compareBytes, nameOf, successor } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import { hasCode } from '#base/errors.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { clusterReplaced, RemoteError } from '#remote/errors.ts';
-import { nameOf } from '../key-lookup.ts';
 import { revisionNow } from '../keys.ts';
 import { historyBounds } from '../revisions/history-bounds.ts';
 import { type ReplayPlan, replay } from '../revisions/replay.ts';

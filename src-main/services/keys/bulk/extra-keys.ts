@@ -1,5 +1,5 @@
 /** Finds the keys below a prefix that an imported file lacks, and plans their deletion. */
-import { startsWith } from '#base/bytes.ts';
+import { nameOf, startsWith } from '#base/bytes.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { decide, type Verdict } from '#common/plans/verdict.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
@@ -7,7 +7,6 @@ import type { PlanRules } from '#contract/keys/plan.ts';
 import { type ExtraKeys, MAX_IMPORT_CHOICES } from '#contract/keys/transfer.ts';
 import { RemoteError } from '#remote/errors.ts';
 import { type BulkChange, type BulkStep, leaseOf } from '../bulk-change.ts';
-import { nameOf } from '../key-lookup.ts';
 import { bulkSteps, type PlanEtcd, scopeRows } from './bulk-plan.ts';
 import { FileKeys, isExtra } from './file-match.ts';
 import type { PlanTally } from './plan-tally.ts';

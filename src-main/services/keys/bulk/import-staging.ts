@@ -1,5 +1,6 @@
 import { appendFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { nameOf } from '#base/bytes.ts';
 import type { Disposable } from '#base/disposable.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
 import { Sequencer } from '#base/sequencer.ts';
@@ -10,7 +11,6 @@ import { failure } from '../../shared/errors.ts';
 import { ScratchFolder } from '../../shared/scratch-folder.ts';
 import { readInThread } from '../files/file-reader.ts';
 import type { ReadFile } from '../files/read-file.ts';
-import { nameOf } from '../key-lookup.ts';
 import { STAGING_FOLDER } from './staging-folder.ts';
 import { explainWriteError } from './write-error.ts';
 

@@ -1,3 +1,4 @@
+import { nameOf } from '#base/bytes.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { ExportItem } from '#contract/keys/transfer.ts';
 import type { StreamParsed } from '#contract/streams.ts';
@@ -6,7 +7,6 @@ import { pausable } from '../../session/pausable.ts';
 import type { ItemSize, StreamSink, StreamSource } from '../../session/stream.ts';
 import type { ValueDecoder } from '../../values/value-decoder.ts';
 import { createJsonWriter } from '../files/write-json.ts';
-import { nameOf } from '../key-lookup.ts';
 import { explainedCompaction } from '../key-scan.ts';
 import { type KeySource, readerOf } from '../stale-reads.ts';
 import { markPartial } from '../unreadable-keys.ts';

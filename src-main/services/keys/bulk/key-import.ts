@@ -1,6 +1,6 @@
 /** Compares an imported file with the cluster, and turns it into steps for the runner. */
 
-import { startsWith } from '#base/bytes.ts';
+import { nameOf, startsWith } from '#base/bytes.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { isWrite } from '#common/plans/verdict.ts';
@@ -13,7 +13,7 @@ import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { BulkStep, Cursor } from '../bulk-change.ts';
 import type { FileEntry } from '../files/entry.ts';
 import { readStaged, type StagedPage } from '../files/staged-entries.ts';
-import { KeyLookup, nameOf } from '../key-lookup.ts';
+import { KeyLookup } from '../key-lookup.ts';
 import { revisionNow } from '../keys.ts';
 import { UsableLeases } from '../usable-leases.ts';
 import type { PlanEtcd } from './bulk-plan.ts';

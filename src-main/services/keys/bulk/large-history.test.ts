@@ -1,8 +1,8 @@
 /** Undo and resume on a store whose history is too large to replay. The store cannot watch. */
 import { expect, it, vi } from 'vitest';
+import { nameOf } from '#base/bytes.ts';
 import { FakeClock } from '#base/testing/fake-clock.ts';
 import { RemoteError } from '#remote/errors.ts';
-import { nameOf } from '../key-lookup.ts';
 import { type ReplayPolicy, replayPolicy } from '../revisions/replay-policy.ts';
 import { deletedSince } from './deleted-since.ts';
 import { findOutcome, guardedKeyReplay, MAX_REVISIONS_SEARCHED } from './txn-outcome.ts';

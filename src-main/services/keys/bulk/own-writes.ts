@@ -5,8 +5,9 @@
  * inverts. States are linked by the revisions in the journals and never by values, so the write of another client is
  * always a new state, even if it has the same value.
  */
+
+import { nameOf } from '#base/bytes.ts';
 import { CodedError } from '#base/errors.ts';
-import { nameOf } from '../key-lookup.ts';
 import type { OperationFolder } from './operation-folder.ts';
 import type { Operation } from './operation-state.ts';
 

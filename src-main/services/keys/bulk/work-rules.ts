@@ -1,13 +1,16 @@
 /** Derives from an operation's journal the rules that it was started with, and the keys that it may write. */
-import { equalBytes, startsWith } from '#base/bytes.ts';
+import { equalBytes, nameOf, startsWith } from '#base/bytes.ts';
 import type { BulkAction } from '#contract/keys/bulk.ts';
 import type { PlanRules } from '#contract/keys/plan.ts';
 import type { BulkChange } from '../bulk-change.ts';
-import { nameOf } from '../key-lookup.ts';
 import { scopeTest } from './bulk-plan.ts';
 import type { KeptRules } from './copy-plan.ts';
-import type { ImportWork, OperationHeader, Work } from './operation-header.ts';
-import { editedKeys } from './operation-header.ts';
+import {
+  editedKeys,
+  type ImportWork,
+  type OperationHeader,
+  type Work,
+} from './operation-header.ts';
 
 /**
  * Up to 0.12.0, values with a lease were written by default. Such a journal is recognized by any of that release's options,

@@ -1,11 +1,11 @@
-import { type KeyRange, prefixEnd } from '#base/bytes.ts';
+import { type KeyRange, keyOf, nameOf, prefixEnd } from '#base/bytes.ts';
 import { type Clock, systemClock } from '#base/clock.ts';
 import { hasCode } from '#base/errors.ts';
 import type { CallParsed } from '#contract/calls.ts';
 import { type DeletedKey, type DeletedKeys, MAX_DELETED_KEYS } from '#contract/keys/deleted.ts';
 import type { KeyValue } from '#proto/etcd/kv.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { KeyLookup, keyOf, nameOf } from '../key-lookup.ts';
+import { KeyLookup } from '../key-lookup.ts';
 import { FIRST_KEY, revisionNow } from '../keys.ts';
 import { replayDeletions } from './deletion-search.ts';
 import { historyBounds } from './history-bounds.ts';

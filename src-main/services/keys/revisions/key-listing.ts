@@ -1,10 +1,9 @@
 /** Lists the keys of a range at one revision without their values, and finds the further keys of an earlier revision. */
-import { type KeyRange, successor } from '#base/bytes.ts';
+import { type KeyRange, keyOf, nameOf, successor } from '#base/bytes.ts';
 import { crosses } from '#base/threshold.ts';
 import { intersect, type Span, toSpan } from '#common/users/spans.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
 import { mapInParallel } from '../../shared/parallel.ts';
-import { keyOf, nameOf } from '../key-lookup.ts';
 import { FIRST_KEY } from '../keys.ts';
 import { PAGE_TIMEOUT_MS, scanPages } from '../paged-scan.ts';
 import { readStoreSize } from './replay-cost.ts';

@@ -2,12 +2,11 @@
  * Finds the deletions of a span from the keys that remain after it. A key that was also created in the span is found only
  * if it existed at one of a few sampled revisions.
  */
-import { type KeyRange, prefixEnd } from '#base/bytes.ts';
+import { type KeyRange, keyOf, nameOf, prefixEnd } from '#base/bytes.ts';
 import { firstIndex } from '#base/first-index.ts';
 import { sharedFolder } from '#common/keys/folders.ts';
 import type { RevisionSpan } from '#contract/history/history.ts';
 import { mapInParallel } from '../../shared/parallel.ts';
-import { keyOf, nameOf } from '../key-lookup.ts';
 import { type Deletion, findDeletions } from './deletion-revisions.ts';
 import {
   byName,

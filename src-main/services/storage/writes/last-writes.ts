@@ -1,10 +1,9 @@
 /** Ranks the last writes of a full database, whose writers a watch can no longer see. */
-import type { KeyRange } from '#base/bytes.ts';
+import { type KeyRange, keyOf } from '#base/bytes.ts';
 import type { Clock } from '#base/clock.ts';
 import type { Span } from '#common/users/spans.ts';
 import type { PastTarget } from '#contract/storage/writes.ts';
 import type { EtcdConnection } from '#remote/connection.ts';
-import { keyOf } from '../../keys/key-lookup.ts';
 import { FIRST_KEY } from '../../keys/keys.ts';
 import { historyBounds } from '../../keys/revisions/history-bounds.ts';
 import { KeyListing } from '../../keys/revisions/key-listing.ts';

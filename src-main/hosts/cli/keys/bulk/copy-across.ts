@@ -3,7 +3,7 @@
  * as an import, so nothing is written before the source has been read completely.
  */
 
-import { compareBytes, equalBytes } from '#base/bytes.ts';
+import { compareBytes, equalBytes, nameOf } from '#base/bytes.ts';
 import { errorMessage } from '#base/errors.ts';
 import { lacksSeparator } from '#common/keys/prefix-join.ts';
 import { PRODUCT_NAMES } from '#contract/clusters/store-address.ts';
@@ -15,7 +15,6 @@ import { failure } from '#remote/failure.ts';
 import { namedKeys } from '#services/keys/bulk/bulk-plan.ts';
 import { destinationOf } from '#services/keys/bulk/copy-plan.ts';
 import { asText } from '#services/keys/files/as-text.ts';
-import { nameOf } from '#services/keys/key-lookup.ts';
 import { EXIT_FAILURE, EXIT_OK, jsonLine, type Output, UsageError } from '../../output/output.ts';
 import type { Target } from '../../target/cluster.ts';
 import { readRows, type SecondClusterFlags, withBothClusters } from '../../target/two-clusters.ts';

@@ -373,10 +373,10 @@ test(
         })[]) {
           // Only a notice or a detail that the user requested may shift the layout.
           if (entry.hadRecentInput || entry.value < 0.001) continue;
-          // A reused row shows another event, whose summary has parts of other widths. The cell itself must not move.
-          const isInSummary = ({ node }: { node: Node | null }) =>
-            node?.parentElement?.closest('[data-testid=watch-change]');
-          if (entry.sources.every(isInSummary)) continue;
+          // A reused row shows another event, whose summary and revision have other widths. The cell itself must not move.
+          const isInCell = ({ node }: { node: Node | null }) =>
+            node?.parentElement?.closest('[data-testid=watch-change], .revision');
+          if (entry.sources.every(isInCell)) continue;
           const nodes = entry.sources.map(({ node }) => node?.parentElement?.className).join(', ');
           shifts.push(`${entry.value.toFixed(4)} ${nodes}`);
         }

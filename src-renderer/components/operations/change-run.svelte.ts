@@ -1,5 +1,5 @@
 import { Call, type Write } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { ContractCallError } from '#api/errors.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { CompareSummary } from '#contract/compare/compare.ts';
@@ -33,7 +33,7 @@ export interface Handlers<T> {
  * Previews, runs and undoes a change to many keys. Once writing has started, the main process continues even if the UI
  * is closed.
  */
-export abstract class ChangeRun<Check extends ChangeCheck> {
+export abstract class ChangeRun<Check extends ChangeCheck> extends ClusterModel {
   phase = $state<ChangePhase>('form');
   check = $state.raw<Check | null>(null);
   rules = $state.raw<PlanRules>({});
@@ -43,8 +43,6 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   isRefused = $state(false);
   /** Whether the change or its undo may have written any keys. */
   hasWritten = $state(false);
-  readonly client: ContractClient;
-  readonly clusterId: string;
   /** Runs the preview, the change or its undo. `openCheck` and `openRun` must start their streams with it. */
   protected readonly task = new Task();
   /** Attach it to the dialog. Without one, the failure of the change or its undo becomes a toast. */
@@ -57,11 +55,6 @@ export abstract class ChangeRun<Check extends ChangeCheck> {
   #former = $state.raw<Check | null>(null);
   /** The user has cancelled an operation that has not reported its ID yet. */
   #isCancelPending = false;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.client = client;
-    this.clusterId = clusterId;
-  }
 
   protected abstract openCheck(handlers: Handlers<Check>): void;
   protected abstract openRun(revision: number, handlers: Handlers<BulkProgress>): void;

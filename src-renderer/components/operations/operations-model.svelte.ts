@@ -1,14 +1,13 @@
 import { Call } from '#api/call.svelte.ts';
 import { type ContractCallError, type ContractClient, isDeclined } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 
 /** The operations of one cluster, and the actions on them. */
-export class OperationsModel {
+export class OperationsModel extends ClusterModel {
   /** The operation that the last action concerned. */
   actionId = $state<string | null>(null);
-  readonly client: ContractClient;
-  readonly clusterId: string;
   readonly #list = new Task<'keys.operations'>();
   readonly #resumed = new Task<'keys.resume'>();
   readonly #action = new Call();
@@ -21,8 +20,7 @@ export class OperationsModel {
     onended: () => void,
     hasOperations = true,
   ) {
-    this.client = client;
-    this.clusterId = clusterId;
+    super(client, clusterId);
     this.#hasOperations = hasOperations;
     let hadRunning = false;
     const onLatest = (all: readonly KeyOperation[]) => {

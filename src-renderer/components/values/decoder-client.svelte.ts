@@ -1,4 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { Change } from '#common/changes/summary-search.ts';
 import { plainPreview } from '#common/values/preview.ts';
 import { needsDecoder } from '#common/values/sensitive.ts';
@@ -32,9 +33,7 @@ export function decoderOf(client: ContractClient, clusterId: string): DecoderCli
  * The renderer's side of a cluster's decoder. Decoding runs in the main process, because the protobuf parser compiles
  * code at run time and the decryption keys must stay there. Ordinary values never cause a call.
  */
-export class DecoderClient {
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
+export class DecoderClient extends ClusterModel {
   #settings = $state.raw<DecoderSettings>({ assignments: [], decryptionKeys: [] });
   #loading: Promise<void> | null = null;
   /** Whether `#loading` has not sent its call yet, and can therefore serve another refresh. */
@@ -42,7 +41,7 @@ export class DecoderClient {
   readonly #previews = new RowRequests<StoredValue, ValuePreview>(
     (all) =>
       inCalls(all, (items) =>
-        this.#client.call('values.preview', { clusterId: this.#clusterId, items }),
+        this.client.call('values.preview', { clusterId: this.clusterId, items }),
       ),
     ({ key, value }) => plainPreview(key, value),
   );
@@ -51,11 +50,6 @@ export class DecoderClient {
     sizeSummaryOf,
     MAX_SUMMARIES,
   );
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   /** Reactive. It changes whenever values may decode differently, and is empty until it has loaded. */
   get settings(): DecoderSettings {
@@ -74,7 +68,7 @@ export class DecoderClient {
     this.#loading = Promise.resolve()
       .then(() => {
         this.#isQueued = false;
-        return this.#client.call('values.settings', { clusterId: this.#clusterId });
+        return this.client.call('values.settings', { clusterId: this.clusterId });
       })
       .then((next) => {
         if (JSON.stringify(next) !== JSON.stringify(this.#settings)) this.#settings = next;
@@ -107,7 +101,7 @@ export class DecoderClient {
     await this.ready();
     const needed = items.filter(({ key, value }) => this.needs(key, value));
     const decoded = await inCalls(needed, (part) =>
-      this.#client.call('values.decode', { clusterId: this.#clusterId, items: part, ...options }),
+      this.client.call('values.decode', { clusterId: this.clusterId, items: part, ...options }),
     );
     const byItem = new Map(needed.map((item, i) => [item, decoded[i]]));
     return items.map((item) => byItem.get(item) ?? null);
@@ -116,8 +110,8 @@ export class DecoderClient {
   /** Returns for each value whether its readable text contains `text`, or null if that is unknown. */
   match(items: readonly StoredValue[], text: string): Promise<(boolean | null)[]> {
     return inCalls(items, (part) =>
-      this.#client.call('values.match', {
-        clusterId: this.#clusterId,
+      this.client.call('values.match', {
+        clusterId: this.clusterId,
         items: part,
         text,
       }),
@@ -139,38 +133,38 @@ export class DecoderClient {
     for (let from = 0; from < all.length; from += MAX_SUMMARIES) {
       const changes = all.slice(from, from + MAX_SUMMARIES).map(copyOf);
       summaries.push(
-        ...(await this.#client.call('values.summarize', { clusterId: this.#clusterId, changes })),
+        ...(await this.client.call('values.summarize', { clusterId: this.clusterId, changes })),
       );
     }
     return summaries;
   }
 
   async encode(type: string, json: string, base: Uint8Array): Promise<Uint8Array> {
-    const input = { clusterId: this.#clusterId, type, json, base };
-    return (await this.#client.call('values.encode', input)).value;
+    const input = { clusterId: this.clusterId, type, json, base };
+    return (await this.client.call('values.encode', input)).value;
   }
 
   schemaFiles(): Promise<SchemaFile[]> {
-    return this.#client.call('values.schemaFiles', { clusterId: this.#clusterId });
+    return this.client.call('values.schemaFiles', { clusterId: this.clusterId });
   }
 
   messageTypes(files: SchemaFile[]): Promise<string[]> {
-    return this.#client.call('values.messageTypes', { clusterId: this.#clusterId, files });
+    return this.client.call('values.messageTypes', { clusterId: this.clusterId, files });
   }
 
   async setSchemas(files: SchemaFile[], assignments: Assignment[]): Promise<void> {
-    const input = { clusterId: this.#clusterId, files, assignments };
-    this.#settings = await this.#client.call('values.setSchemas', input);
+    const input = { clusterId: this.clusterId, files, assignments };
+    this.#settings = await this.client.call('values.setSchemas', input);
   }
 
   async loadDecryptionKeys(configuration: string): Promise<void> {
-    const input = { clusterId: this.#clusterId, configuration };
-    this.#settings = await this.#client.call('values.loadDecryptionKeys', input);
+    const input = { clusterId: this.clusterId, configuration };
+    this.#settings = await this.client.call('values.loadDecryptionKeys', input);
   }
 
   async forgetDecryptionKeys(): Promise<void> {
-    const input = { clusterId: this.#clusterId };
-    this.#settings = await this.#client.call('values.forgetDecryptionKeys', input);
+    const input = { clusterId: this.clusterId };
+    this.#settings = await this.client.call('values.forgetDecryptionKeys', input);
   }
 }
 

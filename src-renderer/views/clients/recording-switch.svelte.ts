@@ -1,17 +1,15 @@
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { RetainedState } from '#lib/context.ts';
 
 /** Keeps a cluster's recording on while other views are shown. It ends with the window at the latest. */
-export class RecordingSwitch implements RetainedState {
+export class RecordingSwitch extends ClusterModel implements RetainedState {
   readonly #task = new Task();
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #label: () => string;
 
   constructor(client: ContractClient, clusterId: string, label: () => string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
+    super(client, clusterId);
     this.#label = label;
   }
 
@@ -26,8 +24,8 @@ export class RecordingSwitch implements RetainedState {
   toggle(): void {
     if (this.isOn) this.dispose();
     else {
-      const input = { clusterId: this.#clusterId, record: true };
-      this.#task.follow(this.#client, 'clients.follow', input);
+      const input = { clusterId: this.clusterId, record: true };
+      this.#task.follow(this.client, 'clients.follow', input);
     }
   }
 

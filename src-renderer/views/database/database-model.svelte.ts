@@ -1,5 +1,5 @@
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { DatabaseNodeView, DatabaseSample } from '#contract/database/database.ts';
 
@@ -7,7 +7,7 @@ import type { DatabaseNodeView, DatabaseSample } from '#contract/database/databa
 const MAX_SAMPLES = 600;
 
 /** Current and recent activity of a cluster whose nodes store their keys in a database. */
-export class DatabaseModel {
+export class DatabaseModel extends ClusterModel {
   readonly #task = new Task<'database.follow'>();
   readonly view = $derived(this.#task.latest);
   samples = $state.raw<readonly DatabaseSample[]>([]);
@@ -19,21 +19,14 @@ export class DatabaseModel {
   readonly call = new Call();
   #doing = $state<'add' | 'remove'>('add');
   readonly #reading = new Call();
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   get busy(): 'add' | 'remove' | null {
     return this.call.isRunning ? this.#doing : null;
   }
 
   followDatabase(): void {
-    const input = { clusterId: this.#clusterId };
-    this.#task.follow(this.#client, 'database.follow', input, {
+    const input = { clusterId: this.clusterId };
+    this.#task.follow(this.client, 'database.follow', input, {
       onLatest: () => void this.#readSamples(),
     });
   }
@@ -41,7 +34,7 @@ export class DatabaseModel {
   /** Starts another node. Only local clusters support this. */
   addNode(): Promise<void> {
     return this.#change('add', () =>
-      this.#client.call('members.add', { clusterId: this.#clusterId }),
+      this.client.call('members.add', { clusterId: this.clusterId }),
     );
   }
 
@@ -49,7 +42,7 @@ export class DatabaseModel {
     const id = this.pendingRemoval?.ownId ?? '';
     this.pendingRemoval = null;
     return this.#change('remove', () =>
-      this.#client.call('members.remove', { clusterId: this.#clusterId, id }),
+      this.client.call('members.remove', { clusterId: this.clusterId, id }),
     );
   }
 
@@ -60,13 +53,13 @@ export class DatabaseModel {
   async #change(kind: 'add' | 'remove', change: () => Promise<unknown>): Promise<void> {
     if (this.call.isRunning) return;
     this.#doing = kind;
-    await this.call.write({ action: `members.${kind}`, clusterId: this.#clusterId }, change);
+    await this.call.write({ action: `members.${kind}`, clusterId: this.clusterId }, change);
   }
 
   /** Appends the samples taken since the last read. */
   async #readSamples(): Promise<void> {
-    const input = { clusterId: this.#clusterId, afterMs: this.samples.at(-1)?.atMs ?? 0 };
-    const result = await this.#reading.poll(() => this.#client.call('database.samples', input));
+    const input = { clusterId: this.clusterId, afterMs: this.samples.at(-1)?.atMs ?? 0 };
+    const result = await this.#reading.poll(() => this.client.call('database.samples', input));
     // After a failure the plots end at the last known sample. The stream reports the error.
     if (!result.ok || result.value.length === 0) return;
     this.samples = [...this.samples, ...result.value].slice(-MAX_SAMPLES);

@@ -1,5 +1,6 @@
 import { SvelteMap } from 'svelte/reactivity';
-import { asCallError, type ContractClient } from '#api/client.ts';
+import { asCallError } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { ChangeFilter } from '#common/changes/change-filter.ts';
 import { keyCount } from '#common/changes/run-rules.ts';
 import type { OperationsModel } from '#components/operations/operations-model.svelte.ts';
@@ -52,9 +53,7 @@ interface StartOptions {
 }
 
 /** The rows for one query. Create another model for another query, or once this one is outdated. */
-export class HistoryModel {
-  readonly client: ContractClient;
-  readonly clusterId: string;
+export class HistoryModel extends ClusterModel {
   readonly query: HistoryQuery;
   readonly filter: HistoryFilter;
   readonly words: string[];
@@ -87,9 +86,8 @@ export class HistoryModel {
     query: HistoryQuery,
     earlierRows: HistoryRow[] | null = null,
   ) {
+    super(operations.client, operations.clusterId);
     this.operations = operations;
-    this.client = operations.client;
-    this.clusterId = operations.clusterId;
     this.query = query;
     this.filter = filterOf(query);
     this.words = parseSearchWords(query.words);

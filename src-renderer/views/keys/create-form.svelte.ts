@@ -1,5 +1,6 @@
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { clientError } from '#api/errors.ts';
 import { MAX_PUT_BYTES } from '#contract/keys/size.ts';
 import { parseLeaseId } from '#contract/leases/lease-id.ts';
@@ -21,7 +22,7 @@ export type CreateProblem =
 export type CreateOutcome = 'created' | 'exists' | 'failed' | 'refused';
 
 /** The form for a new key. Submitting it never overwrites an existing key. */
-export class CreateForm {
+export class CreateForm extends ClusterModel {
   key = $state('');
   value = $state('');
   lease = $state('');
@@ -32,19 +33,16 @@ export class CreateForm {
   tried = $state(false);
   /** Set by a successful write. */
   written: { revision: number; undoId?: string } | null = null;
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   #firstKey: string;
   readonly #firstLease: string;
   #isDone = false;
   #existing = $state.raw<Uint8Array | null>(null);
 
   constructor(client: ContractClient, clusterId: string, key = '', lease = '') {
+    super(client, clusterId);
     this.#firstKey = key;
     this.#firstLease = lease;
     this.lease = lease;
-    this.#client = client;
-    this.#clusterId = clusterId;
     this.key = key;
   }
 
@@ -85,8 +83,8 @@ export class CreateForm {
 
   /** Returns a sample of leases to choose from. */
   readLeases(): Promise<{ leases: LeaseChoice[] }> {
-    return this.#client.call('leases.choices', {
-      clusterId: this.#clusterId,
+    return this.client.call('leases.choices', {
+      clusterId: this.clusterId,
       acceptsReadable: true,
     });
   }
@@ -95,16 +93,16 @@ export class CreateForm {
   async attach(): Promise<boolean> {
     const { existing: key, leaseHex: lease } = this;
     if (key === null || this.call.isRunning) return false;
-    const clusterId = this.#clusterId;
+    const { clusterId } = this;
     this.#existing = null;
     const write = { action: 'leases.attach', clusterId, subject: key } as const;
     const result = await this.call.write(write, async () => {
-      const there = await this.#client.call('keys.get', { clusterId, key });
+      const there = await this.client.call('keys.get', { clusterId, key });
       if (there === null)
         throw clientError('NotFound', rendererMessage('keyDeleted'), 'notApplied');
       const { value, modRevision: expectModRevision } = there;
       const put = { key, value, expectModRevision, expectValue: value, lease };
-      this.written = await this.#client.call('keys.put', { clusterId, ...put, undoable: true });
+      this.written = await this.client.call('keys.put', { clusterId, ...put, undoable: true });
     });
     this.#isDone = result.ok;
     return result.ok;
@@ -119,7 +117,7 @@ export class CreateForm {
     const { key } = draft;
     // If the key cannot be read now, the save still refuses to overwrite it.
     const current = await this.call.read(() =>
-      this.#client.call('keys.get', { clusterId: this.#clusterId, key }).catch(() => null),
+      this.client.call('keys.get', { clusterId: this.clusterId, key }).catch(() => null),
     );
     if (!current.ok) return 'refused';
     this.#existing = current.value && key;
@@ -133,10 +131,10 @@ export class CreateForm {
     this.tried = true;
     if (this.problems.length > 0 || this.call.isRunning) return 'refused';
     const key = this.keyBytes;
-    const clusterId = this.#clusterId;
+    const { clusterId } = this;
     this.#existing = null;
     const result = await this.call.write({ action: 'keys.create', clusterId, subject: key }, () =>
-      this.#client.call('keys.put', {
+      this.client.call('keys.put', {
         clusterId,
         key,
         value: this.valueBytes,

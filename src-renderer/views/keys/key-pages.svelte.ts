@@ -1,4 +1,5 @@
-import { asCallError, type ContractClient } from '#api/client.ts';
+import { asCallError } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { CallInput } from '#contract/calls.ts';
 import type { KeyPage, KeyRow } from '#contract/keys/rows.ts';
 import { prefixRangeEnd, typedBytes } from '#lib/bytes.ts';
@@ -30,7 +31,7 @@ interface Prefetched {
  * The keys under a prefix at one revision, as a random-access list. Page start keys are remembered even after their
  * rows are evicted. The main process finds the start of a page that has not been visited.
  */
-export class KeyPages {
+export class KeyPages extends ClusterModel {
   /** False until the first response arrives. */
   loaded = $state(false);
   loading = $state(false);
@@ -59,8 +60,6 @@ export class KeyPages {
   /** Resolves when `count` is the full total. */
   counted: Promise<void> = Promise.resolve();
 
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   #listed = $state.raw<Listed>(EVERY_KEY);
   #pages = new Map<number, readonly KeyRow[]>();
   /** The rows of the previous listing, shown until the new rows arrive. */
@@ -75,11 +74,6 @@ export class KeyPages {
   #prefetched: Prefetched | null = null;
   /** Whether the listing must restart from its first page, at the pinned or latest revision. */
   #wantsNewest = true;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   get listed(): Listed {
     return this.#listed;
@@ -147,7 +141,7 @@ export class KeyPages {
     rows: number,
     signal: AbortSignal,
   ): Promise<{ pages: KeyPages; index: number | undefined }> {
-    const pages = new KeyPages(this.#client, this.#clusterId);
+    const pages = new KeyPages(this.client, this.clusterId);
     const stop = () => pages.dispose();
     signal.addEventListener('abort', stop);
     try {
@@ -182,8 +176,8 @@ export class KeyPages {
 
   async #countBefore(rangeEnd: Uint8Array, signal: AbortSignal): Promise<number> {
     const { prefix: key, revision } = this;
-    const range = { clusterId: this.#clusterId, key, rangeEnd, revision };
-    return (await this.#client.call('keys.count', range, { signal })).count;
+    const range = { clusterId: this.clusterId, key, rangeEnd, revision };
+    return (await this.client.call('keys.count', range, { signal })).count;
   }
 
   /** Retries after an error, at the same revision if the listing has started. */
@@ -256,9 +250,9 @@ export class KeyPages {
   }
 
   async #probe(signal: AbortSignal): Promise<void> {
-    const { entries, revision } = await this.#client.call(
+    const { entries, revision } = await this.client.call(
       'keys.level',
-      { clusterId: this.#clusterId, prefix: this.prefix, separator: typedBytes('/'), limit: 1 },
+      { clusterId: this.clusterId, prefix: this.prefix, separator: typedBytes('/'), limit: 1 },
       { signal },
     );
     if (signal.aborted) return;
@@ -268,8 +262,8 @@ export class KeyPages {
   }
 
   #list(listed: Listed, page: PageRequest, signal: AbortSignal): Promise<KeyPage> {
-    const input = { clusterId: this.#clusterId, ...listed, ...page };
-    return this.#client.call('keys.list', input, { signal });
+    const input = { clusterId: this.clusterId, ...listed, ...page };
+    return this.client.call('keys.list', input, { signal });
   }
 
   async #load(page: number, signal: AbortSignal, prefetched?: Prefetched): Promise<void> {
@@ -338,8 +332,8 @@ export class KeyPages {
     }
     this.count = Math.max(this.loaded ? this.count : 0, rows.length);
     const { prefix, rangeEnd = prefixRangeEnd(prefix) } = this.#listed;
-    const range = { clusterId: this.#clusterId, key: prefix, rangeEnd, revision };
-    const countRest = () => this.#client.call('keys.count', range, { signal });
+    const range = { clusterId: this.clusterId, key: prefix, rangeEnd, revision };
+    const countRest = () => this.client.call('keys.count', range, { signal });
     // Counting many keys is expensive for the cluster, so load the rows first.
     // A prefetched response gets here before `#reading` is set.
     const rowsRead = Promise.resolve().then(() => this.#reading);

@@ -1,4 +1,5 @@
 import { asCallError, type ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { equalBytes } from '#lib/bytes.ts';
 
@@ -6,15 +7,13 @@ import { equalBytes } from '#lib/bytes.ts';
 export const MAX_REPLACE_ATTEMPTS = 10;
 
 /** The version of a key that a deletion or a restore replaces. Null stands for a key that does not exist. */
-export class ReplacedVersion {
+export class ReplacedVersion extends ClusterModel {
   /** The version that the user saw first. Undefined until it has been read, or if it is compacted. */
   first = $state.raw<KeyDetail | null>();
   /** Undefined until it has been read. */
   newest = $state.raw<KeyDetail | null>();
   /** Why the last read failed. */
   error = $state.raw<unknown>(null);
-  readonly client: ContractClient;
-  readonly clusterId: string;
   readonly key: Uint8Array;
   #firstRevision: number | undefined;
   #reads = 0;
@@ -22,8 +21,7 @@ export class ReplacedVersion {
 
   /** Without `modRevision`, the first read decides which version the user has seen. */
   constructor(client: ContractClient, clusterId: string, key: Uint8Array, modRevision?: number) {
-    this.client = client;
-    this.clusterId = clusterId;
+    super(client, clusterId);
     this.key = key;
     this.#firstRevision = modRevision;
   }

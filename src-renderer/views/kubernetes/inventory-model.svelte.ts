@@ -1,4 +1,4 @@
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { Inventory } from '#contract/kubernetes/inventory.ts';
 import type { ScanProgress } from '#contract/storage/usage.ts';
@@ -26,7 +26,7 @@ const toParam = (name?: string) => (name === '' ? NO_NAME : (name ?? ''));
 const fromParam = (param: string) => (param === NO_NAME ? '' : param);
 
 /** The scan of a store and what the view shows of it. It outlives the view, so that opening a key costs no new scan. */
-export class InventoryModel {
+export class InventoryModel extends ClusterModel {
   /** The prefix of the last scan; null before the first. */
   store = $state<string | null>(null);
   inventory = $state.raw<Inventory | null>(null);
@@ -43,16 +43,9 @@ export class InventoryModel {
   filter = $state('');
   readonly #words = $derived(typedWords(this.filter.toLowerCase()));
   sortBy = $state<SortColumn>('bytes');
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #task = new Task();
 
   #identity: string | null = null;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   get params(): ViewParams {
     const { resource, namespace } = this.within ?? {};
@@ -85,9 +78,9 @@ export class InventoryModel {
     this.error = null;
     this.progress = { phase: 'keys', done: 0, total: 0, bytesRead: 0 };
     this.#task.run(
-      this.#client,
+      this.client,
       'kubernetesStore.inventory',
-      { clusterId: this.#clusterId, store, ifExpensive: mayReplay ? 'once' : 'copy' },
+      { clusterId: this.clusterId, store, ifExpensive: mayReplay ? 'once' : 'copy' },
       {
         onItems: (items) => {
           for (const item of items) {

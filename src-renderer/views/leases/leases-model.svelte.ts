@@ -1,4 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { Withdrawal } from '#contract/clusters/lease-holders.ts';
 import { leaseIdReadings } from '#contract/leases/lease-id.ts';
@@ -22,7 +23,7 @@ export const SEARCH_DELAY_MS = 150;
 const CONCURRENT_RENEWALS = 16;
 
 /** The leases of one cluster: the table, the stream that updates it, and the actions on leases. */
-export class LeasesModel {
+export class LeasesModel extends ClusterModel {
   readonly table = new LeaseTable();
   /** The search of all keys of all leases. */
   readonly searching = new Task<'leases.search'>();
@@ -34,8 +35,6 @@ export class LeasesModel {
   /** The open lease. */
   detail = $state.raw<LeaseDetail | null>(null);
 
-  readonly #client: ContractClient;
-  readonly clusterId: string;
   readonly #nowMs: () => number;
   #task = new Task();
   #stopPolling = (): void => {};
@@ -46,8 +45,7 @@ export class LeasesModel {
   #namedBeforeLoad: string | null = null;
 
   constructor(client: ContractClient, clusterId: string, nowMs: () => number = Date.now) {
-    this.#client = client;
-    this.clusterId = clusterId;
+    super(client, clusterId);
     this.#nowMs = nowMs;
     this.check = new OrphanSearch(client, clusterId, nowMs);
     this.previews = createPreviewRequests(client, clusterId, (key, text) =>
@@ -62,7 +60,7 @@ export class LeasesModel {
     this.#task = new Task();
     const { read, withKeys, clock } = this.table;
     const input = { clusterId: this.clusterId, read, withKeys, acceptsReadable: true };
-    this.#task.follow(this.#client, 'leases.follow', input, {
+    this.#task.follow(this.client, 'leases.follow', input, {
       onItems: (changes) => {
         // The rows of an earlier visit are already on screen, so no scrolling starts their poll.
         if (this.table.showsEarlier && changes.some(({ reset }) => reset)) this.#pollAfter(0);
@@ -122,7 +120,7 @@ export class LeasesModel {
     if (this.table.openId === id) return;
     this.table.openId = id;
     this.detail?.dispose();
-    this.detail = new LeaseDetail(this.#client, this.clusterId, id, this.#nowMs);
+    this.detail = new LeaseDetail(this.client, this.clusterId, id, this.#nowMs);
     this.#refreshDetail();
   }
 
@@ -147,7 +145,7 @@ export class LeasesModel {
   }
 
   async grant(ttl: number, id: string): Promise<{ id: string; ttl: number }> {
-    return this.#client.call('leases.grant', {
+    return this.client.call('leases.grant', {
       clusterId: this.clusterId,
       ttl,
       ...(id === '' ? {} : { id }),
@@ -156,7 +154,7 @@ export class LeasesModel {
 
   /** Renews a lease once and returns its TTL in seconds. */
   async renew(id: string): Promise<number> {
-    return (await this.#client.call('leases.renew', { clusterId: this.clusterId, id })).ttl;
+    return (await this.client.call('leases.renew', { clusterId: this.clusterId, id })).ttl;
   }
 
   /** Renews several leases once. Tries all of them, then throws the first error. */
@@ -173,18 +171,18 @@ export class LeasesModel {
   }
 
   async keepAlive(id: string, on: boolean): Promise<void> {
-    await this.#client.call('leases.keepAlive', { clusterId: this.clusterId, id, on });
+    await this.client.call('leases.keepAlive', { clusterId: this.clusterId, id, on });
   }
 
   pauseExpiry(isPaused: boolean): Promise<Withdrawal> {
-    return this.#client.call('clusters.pauseLeaseExpiry', { clusterId: this.clusterId, isPaused });
+    return this.client.call('clusters.pauseLeaseExpiry', { clusterId: this.clusterId, isPaused });
   }
 
   planRevoke(ids: readonly string[]): RevokePlan {
     const { clusterId } = this;
     return new RevokePlan(clusterId, ids, {
-      keys: (id) => this.#client.call('leases.keys', { clusterId, id }),
-      revoke: (list) => this.#client.call('leases.revoke', { clusterId, ids: list }),
+      keys: (id) => this.client.call('leases.keys', { clusterId, id }),
+      revoke: (list) => this.client.call('leases.revoke', { clusterId, ids: list }),
     });
   }
 
@@ -200,7 +198,7 @@ export class LeasesModel {
   #startSearch(words: readonly string[]): void {
     const input = { clusterId: this.clusterId, words: words.map(typedBytes), decodesKeys: true };
     let isFirst = true;
-    this.searching.follow(this.#client, 'leases.search', input, {
+    this.searching.follow(this.client, 'leases.search', input, {
       onLatest: ({ matches }) => {
         this.table.found = new Map(
           matches.map(({ id, key }) => [id, key === null ? '' : displayBytes(key)]),
@@ -224,8 +222,7 @@ export class LeasesModel {
     const ids = this.#idsToPoll();
     this.#hasReadShown ||= this.#shown.to > 0;
     try {
-      if (ids.length > 0)
-        await this.#client.call('leases.look', { clusterId: this.clusterId, ids });
+      if (ids.length > 0) await this.client.call('leases.look', { clusterId: this.clusterId, ids });
       table.clock.heard(this.#nowMs());
       this.#refreshDetail();
       void this.ended.refresh();

@@ -1,5 +1,6 @@
 import { Call } from '#api/call.svelte.ts';
 import { ContractCallError, type ContractClient, errorText, isPortTaken } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { Withdrawal } from '#contract/clusters/lease-holders.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
@@ -32,7 +33,7 @@ export function startFailureOf({ health, startFailure }: ClusterSummary): Failur
 }
 
 /** Starts and stops nodes, and requires confirmation unless fresh evidence shows that the cluster keeps serving. */
-export class NodeActions {
+export class NodeActions extends ClusterModel<Pick<ContractClient, 'call'>> {
   pending = $state.raw<Pending | null>(null);
   /** The action in progress, by node name. `check` collects the evidence for an action. */
   running = $state.raw<ReadonlyMap<string, NodeAction | 'check'>>(new Map());
@@ -40,8 +41,6 @@ export class NodeActions {
   #powerAction = $state<'start' | 'stop'>('start');
   /** Nodes are acted on concurrently, each with its own call. This is the last one that failed. */
   #failed = $state.raw<{ action: NodeAction; call: Call } | null>(null);
-  readonly #client: Pick<ContractClient, 'call'>;
-  readonly #clusterId: string;
   readonly #onStopped: (result: Withdrawal) => void;
 
   constructor(
@@ -49,9 +48,8 @@ export class NodeActions {
     clusterId: string,
     onStopped: (result: Withdrawal) => void = () => {},
   ) {
+    super(client, clusterId);
     this.#onStopped = onStopped;
-    this.#client = client;
-    this.#clusterId = clusterId;
   }
 
   get clusterBusy(): 'start' | 'stop' | null {
@@ -83,8 +81,8 @@ export class NodeActions {
     if (action === 'start' || action === 'resume') return this.run(action, node);
     this.pending = null;
     this.#setRunning(node, 'check');
-    const evidence: Evidence = await this.#client
-      .call('diagnosis.run', { clusterId: this.#clusterId, depth: 'progress' })
+    const evidence: Evidence = await this.client
+      .call('diagnosis.run', { clusterId: this.clusterId, depth: 'progress' })
       .catch((error: unknown) => ({ error: errorText(error) }));
     this.#setRunning(node, null);
     const isSafe = !('error' in evidence) && this.outageOf(evidence, node).kind === 'survives';
@@ -118,13 +116,13 @@ export class NodeActions {
 
   async run(action: NodeAction, node: string): Promise<void> {
     if (this.running.has(node)) return;
-    const clusterId = this.#clusterId;
+    const { clusterId } = this;
     const name = `nodes.${action}` as const;
     const call = new Call();
     this.dismissFailure();
     this.#setRunning(node, action);
     const result = await call.write({ action: name, clusterId, subject: node }, () =>
-      this.#client.call(name, { clusterId, node }),
+      this.client.call(name, { clusterId, node }),
     );
     this.#setRunning(node, null);
     if (!result.ok) this.#failed = { action, call };
@@ -133,7 +131,7 @@ export class NodeActions {
   /** Starts or stops the cluster. With `otherPorts`, a node whose ports are in use moves to free ones. */
   async power(on: boolean, otherPorts = false): Promise<void> {
     if (this.clusterBusy !== null) return;
-    const clusterId = this.#clusterId;
+    const { clusterId } = this;
     const action = on ? 'start' : 'stop';
     this.dismissFailure();
     this.#powerAction = action;
@@ -141,8 +139,8 @@ export class NodeActions {
       { action: `clusters.${action}`, clusterId },
       () =>
         on
-          ? this.#client.call('clusters.start', { clusterId, otherPorts })
-          : this.#client.call('clusters.stop', { clusterId }).then(this.#onStopped),
+          ? this.client.call('clusters.start', { clusterId, otherPorts })
+          : this.client.call('clusters.stop', { clusterId }).then(this.#onStopped),
     );
     if (!result.ok) this.#failed = { action, call: this.#powerCall };
   }

@@ -1,5 +1,5 @@
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import { type Failure, type FailureResult, takesPrefix } from '#contract/raft/failures.ts';
 import type { RaftView } from '#contract/raft/raft.ts';
@@ -19,7 +19,7 @@ export const LAB_TABS = ['faults', 'clients', 'scenarios', 'reads'] as const;
 export type LabTab = (typeof LAB_TABS)[number];
 
 /** The live Raft state of a cluster, and the fault lab's form and actions. */
-export class RaftModel {
+export class RaftModel extends ClusterModel {
   readonly #task = new Task<'raft.follow'>();
   view = $state.raw<RaftView | null>(null);
   readonly problem = $derived(this.#task.error);
@@ -36,17 +36,9 @@ export class RaftModel {
   failure = $state<Failure>('leader-dies');
   prefix = $state('');
 
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
-
   followRaft(): void {
-    const input = { clusterId: this.#clusterId };
-    this.#task.follow(this.#client, 'raft.follow', input, {
+    const input = { clusterId: this.clusterId };
+    this.#task.follow(this.client, 'raft.follow', input, {
       onLatest: (view) => this.applyView(view),
     });
   }
@@ -95,14 +87,14 @@ export class RaftModel {
   inject(): Promise<boolean> {
     return this.#do('inject', async () => {
       const { kind, node, durationMs } = this.request;
-      const clusterId = this.#clusterId;
+      const { clusterId } = this;
       if (isProcessKind(kind)) {
-        await this.#client.call(`nodes.${kind}`, { clusterId, node });
+        await this.client.call(`nodes.${kind}`, { clusterId, node });
         return;
       }
       const nodes = planOf(this.view?.members ?? [], this.request);
       const duration = durationMs === null ? {} : { durationMs };
-      await this.#client.call('faults.set', { clusterId, nodes, mode: 'add', ...duration });
+      await this.client.call('faults.set', { clusterId, nodes, mode: 'add', ...duration });
     });
   }
 
@@ -110,10 +102,10 @@ export class RaftModel {
   async trigger(): Promise<FailureResult | null> {
     const { failure } = this;
     const prefix = takesPrefix(failure) ? this.prefix : '';
-    const input = { clusterId: this.#clusterId, failure, prefix };
+    const input = { clusterId: this.clusterId, failure, prefix };
     let result: FailureResult | null = null;
     await this.#do('inject', async () => {
-      result = await this.#client.call('faults.trigger', input);
+      result = await this.client.call('faults.trigger', input);
     });
     return result;
   }
@@ -121,21 +113,21 @@ export class RaftModel {
   /** Removes one fault. */
   undo(fault: ActiveFault): Promise<boolean> {
     return this.#do('heal', async () => {
-      const clusterId = this.#clusterId;
+      const { clusterId } = this;
       const { kind, node } = fault;
       if (kind === 'paused' || kind === 'down') {
         const call = kind === 'paused' ? 'nodes.resume' : 'nodes.start';
-        await this.#client.call(call, { clusterId, node });
+        await this.client.call(call, { clusterId, node });
         return;
       }
       const nodes = planOf(this.view?.members ?? [], fault);
-      await this.#client.call('faults.set', { clusterId, nodes, mode: 'remove' });
+      await this.client.call('faults.set', { clusterId, nodes, mode: 'remove' });
     });
   }
 
   heal(): Promise<boolean> {
     return this.#do('heal', async () => {
-      await this.#client.call('faults.heal', { clusterId: this.#clusterId });
+      await this.client.call('faults.heal', { clusterId: this.clusterId });
     });
   }
 
@@ -147,7 +139,7 @@ export class RaftModel {
     if (this.call.isRunning) return false;
     this.#doing = what;
     const action = what === 'inject' ? 'faults.set' : 'faults.heal';
-    return (await this.call.write({ action, clusterId: this.#clusterId }, work)).ok;
+    return (await this.call.write({ action, clusterId: this.clusterId }, work)).ok;
   }
 
   #clearError(): void {

@@ -1,5 +1,5 @@
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { ConsistencyView, ReadView } from '#contract/raft/reads.ts';
 import { utf8Decode, utf8Encode } from '#lib/bytes.ts';
@@ -14,26 +14,18 @@ export function isResponse(read: Read): read is ReadView {
 }
 
 /** Reads one key from every node, both serializably and linearizably. */
-export class ReadsModel {
+export class ReadsModel extends ClusterModel {
   readonly #task = new Task<'consistency.follow'>();
   readonly view = $derived(this.#task.latest);
   key = $state(READS_KEY);
   isNotNumber = $state(false);
   readonly writing = new Call();
 
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
-
   followReads(): void {
     this.#task.reset();
     if (this.key === '') return;
-    const input = { clusterId: this.#clusterId, key: utf8Encode(this.key) };
-    this.#task.follow(this.#client, 'consistency.follow', input);
+    const input = { clusterId: this.clusterId, key: utf8Encode(this.key) };
+    this.#task.follow(this.client, 'consistency.follow', input);
   }
 
   choose(key: string): void {
@@ -45,17 +37,17 @@ export class ReadsModel {
   /** Increments the key. The user can choose any key, so other values are never overwritten. */
   async writeNext(): Promise<void> {
     if (this.key === '') return;
-    const target = { clusterId: this.#clusterId, key: utf8Encode(this.key) };
-    const write = { action: 'keys.put', clusterId: this.#clusterId, subject: target.key } as const;
+    const target = { clusterId: this.clusterId, key: utf8Encode(this.key) };
+    const write = { action: 'keys.put', clusterId: this.clusterId, subject: target.key } as const;
     await this.writing.write(write, async () => {
       this.isNotNumber = false;
-      const current = await this.#client.call('keys.get', target);
+      const current = await this.client.call('keys.get', target);
       const text = current === null ? '0' : (utf8Decode(current.value) ?? '');
       this.isNotNumber = !/^-?\d+$/.test(text);
       if (this.isNotNumber) return;
       const value = utf8Encode(String(BigInt(text) + 1n));
       const expectModRevision = current?.modRevision ?? 0;
-      await this.#client.call('keys.put', { ...target, value, expectModRevision });
+      await this.client.call('keys.put', { ...target, value, expectModRevision });
     });
   }
 

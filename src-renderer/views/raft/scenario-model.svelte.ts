@@ -1,10 +1,11 @@
 import { Call } from '#api/call.svelte.ts';
 import { type ContractClient, localize } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { LocalText, ScenarioInfo, ScenarioLink } from '#contract/raft/scenarios.ts';
 
 /** The available scenarios, and the one that is running on a cluster. */
-export class ScenarioModel {
+export class ScenarioModel extends ClusterModel {
   list = $state.raw<(ScenarioInfo | ScenarioLink)[] | null>(null);
   readonly loading = new Call();
   chosen = $state.raw<ScenarioInfo | null>(null);
@@ -17,21 +18,18 @@ export class ScenarioModel {
   readonly playError = $derived(this.#task.error);
   readonly playing: Pick<Task, 'errorText' | 'shown'> = this.#task;
 
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   /** The session storage has the id of the running scenario under this key. */
   readonly #storageKey: string;
 
   constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
+    super(client, clusterId);
     this.#storageKey = `raftdeck.scenario.${clusterId}`;
     this.reloadedId = sessionStorage.getItem(this.#storageKey);
     this.#forgetRun();
   }
 
   async load(): Promise<void> {
-    const result = await this.loading.read(() => this.#client.call('scenarios.list', {}));
+    const result = await this.loading.read(() => this.client.call('scenarios.list', {}));
     if (result.ok) this.list = result.value;
   }
 
@@ -40,9 +38,9 @@ export class ScenarioModel {
     this.chosen = scenario;
     this.reloadedId = null;
     sessionStorage.setItem(this.#storageKey, scenario.id);
-    const input = { clusterId: this.#clusterId, scenario: scenario.id };
-    const write = { action: 'scenarios.play', clusterId: this.#clusterId } as const;
-    this.#task.run(this.#client, 'scenarios.play', input, {
+    const input = { clusterId: this.clusterId, scenario: scenario.id };
+    const write = { action: 'scenarios.play', clusterId: this.clusterId } as const;
+    this.#task.run(this.client, 'scenarios.play', input, {
       write,
       onEnd: () => this.#forgetRun(),
     });
@@ -52,16 +50,16 @@ export class ScenarioModel {
   async next(): Promise<void> {
     const after = this.progress?.waitsAfter ?? null;
     if (after === null) return;
-    const clusterId = this.#clusterId;
+    const { clusterId } = this;
     await new Call().write({ action: 'scenarios.next', clusterId }, () =>
-      this.#client.call('scenarios.next', { clusterId, after }),
+      this.client.call('scenarios.next', { clusterId, after }),
     );
   }
 
   async stop(): Promise<void> {
-    const clusterId = this.#clusterId;
+    const { clusterId } = this;
     await new Call().write({ action: 'scenarios.stop', clusterId }, () =>
-      this.#client.call('scenarios.stop', { clusterId }),
+      this.client.call('scenarios.stop', { clusterId }),
     );
   }
 

@@ -1,4 +1,4 @@
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { KeyLevel } from '#contract/keys/level.ts';
 import { compareBytes } from '#lib/bytes.ts';
 
@@ -21,23 +21,16 @@ export interface Folder {
 }
 
 /** The first sibling folders of the key space with their key counts, for the permission diagram. */
-export class KeyMap {
+export class KeyMap extends ClusterModel {
   folders = $state.raw<readonly Folder[]>([]);
   /** True if there are more folders than are shown. */
   isTruncated = $state(false);
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   /** The current revision of the cluster, and its revision at the last read. */
   #revision = 0;
   #readRevision = 0;
   #isThrottled = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #abort = new AbortController();
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   /** Schedules a read if the revision has changed since the last one. */
   refreshForRevision(revision: number): void {
@@ -72,11 +65,11 @@ export class KeyMap {
   }
 
   async #read(signal: AbortSignal): Promise<Folder[]> {
-    const clusterId = this.#clusterId;
+    const { clusterId } = this;
     const { prefixes, revision } = await this.#firstFolders(signal);
     if (prefixes.length === 0) return [];
     const input = { clusterId, prefixes, revision };
-    const { counts } = await this.#client.call('keys.countFolders', input, { signal });
+    const { counts } = await this.client.call('keys.countFolders', input, { signal });
     return prefixes.map((folder, i) => ({ prefix: folder, keys: counts[i] ?? null }));
   }
 
@@ -99,11 +92,11 @@ export class KeyMap {
   async #firstEntries(prefix: Uint8Array, signal: AbortSignal) {
     const entries: KeyLevel['entries'] = [];
     const isEnough = () => entries.filter(({ kind }) => kind === 'folder').length >= MAX_FOLDERS;
-    const input = { clusterId: this.#clusterId, prefix, separator: SLASH, limit: MAX_FOLDERS };
-    let page = await this.#client.call('keys.level', input, { signal });
+    const input = { clusterId: this.clusterId, prefix, separator: SLASH, limit: MAX_FOLDERS };
+    let page = await this.client.call('keys.level', input, { signal });
     entries.push(...page.entries);
     for (let pages = 1; page.next !== null && pages < MAX_PAGES && !isEnough(); pages++) {
-      page = await this.#client.call('keys.level', { ...input, from: page.next }, { signal });
+      page = await this.client.call('keys.level', { ...input, from: page.next }, { signal });
       entries.push(...page.entries);
     }
     return { entries, isComplete: page.next === null, revision: page.revision };

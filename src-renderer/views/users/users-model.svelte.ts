@@ -1,5 +1,6 @@
 import { Call } from '#api/call.svelte.ts';
-import type { ContractCallError, ContractClient } from '#api/client.ts';
+import type { ContractCallError } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { CallInput } from '#contract/calls.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { UserTable } from '#contract/users/users.ts';
@@ -33,7 +34,7 @@ export function canSwitchToRoot({ certificates, user, refusedUser }: ClusterSumm
 }
 
 /** Polls the users and roles of a cluster and applies changes to them. */
-export class UsersModel {
+export class UsersModel extends ClusterModel {
   table = $state.raw<UserTable | null>(null);
   /** The error of the last read, if it failed. */
   problem = $state.raw<ContractCallError | null>(null);
@@ -44,19 +45,12 @@ export class UsersModel {
   readonly needsLogin = $derived(
     this.problem?.code === 'Unauthenticated' || this.problem?.code === 'PermissionDenied',
   );
-  readonly clusterId: string;
-  readonly #client: ContractClient;
   readonly #reading = new Call();
   /** A fingerprint of the cluster state at the last read. */
   #state = '';
   #runningChanges = 0;
   #stopPolling = (): void => {};
   #isDisposed = false;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.clusterId = clusterId;
-  }
 
   /** Reloads if the cluster's health or the app's credentials have changed. Returns whether a reload started. */
   reloadIfChanged({
@@ -85,7 +79,7 @@ export class UsersModel {
     if (this.#runningChanges > 0) return;
     const { clusterId } = this;
     const result = await this.#reading.read(() =>
-      this.#client.call('users.table', { clusterId, ...options }),
+      this.client.call('users.table', { clusterId, ...options }),
     );
     if (result.ok) this.#show(result.value, null);
     else if (result.error !== null) this.#show(null, result.error);
@@ -124,7 +118,7 @@ export class UsersModel {
     this.#runningChanges++;
     this.#reading.reset();
     try {
-      await this.#client.call(name, { clusterId: this.clusterId, ...input } as CallInput<N>);
+      await this.client.call(name, { clusterId: this.clusterId, ...input } as CallInput<N>);
     } finally {
       this.#runningChanges--;
       await this.read();

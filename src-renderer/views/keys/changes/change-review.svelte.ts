@@ -1,5 +1,6 @@
 import { Call, type Write } from '#api/call.svelte.ts';
 import { asCallError, ContractCallError, type ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { clientError } from '#api/errors.ts';
 import type { KeyChange, SaveResult } from '#contract/keys/save.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
@@ -40,19 +41,16 @@ interface Saved extends SaveResult {
 }
 
 /** Saves the drafts of a cluster together. A draft is dropped only once it is known to be saved. */
-export class ChangeReview {
+export class ChangeReview extends ClusterModel {
   readonly call = new Call();
   /** The reason that the last attempt did not save everything. */
   stop = $state.raw<Stop | null>(null);
   /** The keys that a split save wrote before it stopped. */
   savedKeys = $state.raw<readonly Uint8Array[]>([]);
   readonly editor: Editor;
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
 
   constructor(client: ContractClient, clusterId: string, editor: Editor) {
-    this.#client = client;
-    this.#clusterId = clusterId;
+    super(client, clusterId);
     this.editor = editor;
   }
 
@@ -87,8 +85,8 @@ export class ChangeReview {
     const found = new Map<Draft, KeyPreview | null>();
     while (drafts.length > 0) {
       const batch = drafts.splice(0, BATCH_KEYS);
-      const input = { clusterId: this.#clusterId, keys: batch.map(({ key }) => key) };
-      const { previews } = await this.#client.call('keys.previews', input);
+      const input = { clusterId: this.clusterId, keys: batch.map(({ key }) => key) };
+      const { previews } = await this.client.call('keys.previews', input);
       for (const [i, draft] of batch.entries()) {
         found.set(draft, previews[i] ?? null);
       }
@@ -104,7 +102,7 @@ export class ChangeReview {
     this.stop = null;
     for (const draft of drafts) draft.save = { kind: 'saving' };
     let result: Saved | null = null;
-    await this.call.write(writeOf(drafts, this.#clusterId), async () => {
+    await this.call.write(writeOf(drafts, this.clusterId), async () => {
       result = await this.#save(drafts, options);
       // The caller reports a partial save, together with its Undo.
       if (this.stop !== null && !result?.revisions.length) throw errorOf(this.stop);
@@ -150,11 +148,11 @@ export class ChangeReview {
   }
 
   async #send(changes: KeyChange[], maySplit: boolean, isRetry: boolean): Promise<SaveResult> {
-    const input = { clusterId: this.#clusterId, maySplit };
+    const input = { clusterId: this.clusterId, maySplit };
     try {
       return await (changes.every(isPut)
-        ? this.#client.call('keys.putAll', { ...input, changes })
-        : this.#client.call('keys.changeAll', { ...input, changes }, { isRetry }));
+        ? this.client.call('keys.putAll', { ...input, changes })
+        : this.client.call('keys.changeAll', { ...input, changes }, { isRetry }));
     } catch (thrown) {
       const { code, message, hint, refs, outcome } = asCallError(thrown);
       const error = { code, message, ...refs, ...(hint !== null && { hint }) };

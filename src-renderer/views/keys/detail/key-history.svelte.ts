@@ -1,5 +1,6 @@
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { clientError } from '#api/errors.ts';
 import { type DecodedDiff, type DiffSide, decodedDiff } from '#components/values/decoded-text.ts';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
@@ -41,7 +42,7 @@ export type Comparison =
   | { kind: 'failed'; error: unknown };
 
 /** The versions of one key back to the last compaction, and the diff between two of them. */
-export class KeyHistory {
+export class KeyHistory extends ClusterModel {
   readonly key: Uint8Array;
   entries = $state.raw<readonly HistoryEntry[]>([]);
   end = $state<HistoryEnd>('more');
@@ -56,8 +57,6 @@ export class KeyHistory {
   /** Reads the version to restore. */
   readonly restoring = new Call();
 
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #abort = new AbortController();
   readonly #values = new Map<number, Uint8Array>();
   #next: number | undefined;
@@ -74,8 +73,7 @@ export class KeyHistory {
   #isRaw = false;
 
   constructor(client: ContractClient, clusterId: string, key: Uint8Array) {
-    this.#client = client;
-    this.#clusterId = clusterId;
+    super(client, clusterId);
     this.key = key;
   }
 
@@ -118,9 +116,9 @@ export class KeyHistory {
   }
 
   async #page(before: number | undefined): Promise<void> {
-    const page = await this.#client.call(
+    const page = await this.client.call(
       'keys.history',
-      { clusterId: this.#clusterId, key: this.key, limit: HISTORY_PAGE, before },
+      { clusterId: this.clusterId, key: this.key, limit: HISTORY_PAGE, before },
       { signal: this.#abort.signal },
     );
     const puts = page.versions.map(
@@ -147,8 +145,8 @@ export class KeyHistory {
       try {
         const { signal } = this.#abort;
         const ifExpensive = this.#mayReplay ? ('once' as const) : ('refuse' as const);
-        const input = { clusterId: this.#clusterId, key: this.key, ifExpensive };
-        const found = await this.#client.call('keys.deletions', input, { signal });
+        const input = { clusterId: this.clusterId, key: this.key, ifExpensive };
+        const found = await this.client.call('keys.deletions', input, { signal });
         this.#deletions = found.revisions;
         this.#isComplete = found.isComplete;
         this.compactedAt = found.compactedAt;
@@ -213,9 +211,9 @@ export class KeyHistory {
 
   /** Returns the version to restore, or null if `restoring` has an error. */
   async readVersion(revision: number): Promise<KeyDetail | null> {
-    const input = { clusterId: this.#clusterId, key: this.key, revision, mayBeCompacted: true };
+    const input = { clusterId: this.clusterId, key: this.key, revision, mayBeCompacted: true };
     const result = await this.restoring.read(async (signal) => {
-      const detail = await this.#client.call('keys.get', input, { signal });
+      const detail = await this.client.call('keys.get', input, { signal });
       if (detail === null)
         throw clientError('NotFound', rendererMessage('versionGone'), 'notApplied');
       return detail;
@@ -274,14 +272,14 @@ export class KeyHistory {
 
   async #side(entry: HistoryEntry | null, signal: AbortSignal): Promise<DiffSide | null> {
     const value = entry?.kind === 'put' ? await this.#valueAt(entry.revision, signal) : null;
-    return value && { key: this.key, value, decoder: decoderOf(this.#client, this.#clusterId) };
+    return value && { key: this.key, value, decoder: decoderOf(this.client, this.clusterId) };
   }
 
   async #valueAt(revision: number, signal: AbortSignal): Promise<Uint8Array | null> {
     const known = this.#values.get(revision);
     if (known !== undefined) return known;
-    const input = { clusterId: this.#clusterId, key: this.key, revision, mayBeCompacted: true };
-    const detail = await this.#client.call('keys.get', input, { signal });
+    const input = { clusterId: this.clusterId, key: this.key, revision, mayBeCompacted: true };
+    const detail = await this.client.call('keys.get', input, { signal });
     if (detail === null) return null;
     this.#values.set(revision, detail.value);
     if (this.#values.size > MAX_VALUES) {

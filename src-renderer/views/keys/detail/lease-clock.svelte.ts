@@ -1,4 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 
 /** The polling interval. Any client can renew the lease at any time. */
 export const READ_EVERY_MS = 5_000;
@@ -6,7 +7,7 @@ export const READ_EVERY_MS = 5_000;
 const READING_ERROR_MS = 1_000;
 
 /** Tracks the remaining time of the open key's lease. */
-export class LeaseClock {
+export class LeaseClock extends ClusterModel {
   readonly id: string;
   grantedTtl = $state<number | null>(null);
   /** The expiry time on the local clock, or null until it is known. */
@@ -15,14 +16,11 @@ export class LeaseClock {
   hasEnded = $state(false);
   /** The lease has expired, but the server has not revoked it yet. */
   isOverdue = $state(false);
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #now: () => number;
   #isClosed = false;
 
   constructor(client: ContractClient, clusterId: string, id: string, now: () => number = Date.now) {
-    this.#client = client;
-    this.#clusterId = clusterId;
+    super(client, clusterId);
     this.id = id;
     this.#now = now;
   }
@@ -31,8 +29,8 @@ export class LeaseClock {
   async read(): Promise<void> {
     if (globalThis.document?.hidden) return;
     try {
-      const input = { clusterId: this.#clusterId, id: this.id };
-      const found = await this.#client.call('leases.ttl', input);
+      const input = { clusterId: this.clusterId, id: this.id };
+      const found = await this.client.call('leases.ttl', input);
       if (this.#isClosed) return;
       this.hasEnded = found === null;
       this.isOverdue = found?.overdueSeconds !== undefined;

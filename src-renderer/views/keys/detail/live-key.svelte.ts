@@ -1,4 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { REOPEN_MS, Task } from '#api/task.svelte.ts';
 import { Scheduler } from '#lib/scheduler.ts';
 
@@ -12,17 +13,14 @@ export const MAX_READ_MS = 1_000;
  * watch is closed at its first event and reopened after a pause, so that a busy key costs a few reads per second. A read
  * follows each such opening, so no change is missed.
  */
-export class LiveKey {
+export class LiveKey extends ClusterModel {
   /** The watch has failed or is interrupted, so the value that is shown may be outdated. */
   isOutdated = $state(false);
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #rereadMs: number;
 
   constructor(client: ContractClient, clusterId: string, rereadMs = REREAD_MS) {
+    super(client, clusterId);
     this.#rereadMs = rereadMs;
-    this.#client = client;
-    this.#clusterId = clusterId;
   }
 
   /** Follows the key until the returned function is called. `firstRead` resolves to the revision of a read in progress. */
@@ -49,14 +47,14 @@ export class LiveKey {
     };
     const open = (startRevision?: number): void => {
       const input = {
-        clusterId: this.#clusterId,
+        clusterId: this.clusterId,
         key,
         startRevision,
         prevValue: false,
         skipsBaseline: true,
         skipsBacklog: true,
       };
-      watch.run(this.#client, 'watch.open', input, {
+      watch.run(this.client, 'watch.open', input, {
         onItems: (items) => {
           if (items[0]?.kind === 'opened' && startRevision === undefined) {
             const before = failures;

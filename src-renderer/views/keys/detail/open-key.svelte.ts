@@ -1,4 +1,5 @@
 import { asCallError, type ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { equalBytes } from '#lib/bytes.ts';
 import { Scheduler } from '#lib/scheduler.ts';
@@ -18,7 +19,7 @@ export type OpenState =
   | { kind: 'failed'; error: unknown };
 
 /** The key shown in the detail pane. Opening another key cancels the read in progress. */
-export class OpenKey {
+export class OpenKey extends ClusterModel {
   key = $state.raw<Uint8Array | null>(null);
   state = $state.raw<OpenState>({ kind: 'none' });
   /** The key that replaces `key` as soon as it has been read. */
@@ -34,8 +35,6 @@ export class OpenKey {
   /** The revision to read at, or null for the latest. */
   pinned: number | null = null;
   readonly seen: SeenKeys;
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   #abort: AbortController | null = null;
   /** The last read by `open` or `reload`, which an update must not cancel. */
   #reading: Promise<void> = Promise.resolve();
@@ -46,9 +45,8 @@ export class OpenKey {
   readonly #postponed: (() => void)[] = [];
 
   constructor(client: ContractClient, clusterId: string, seen: SeenKeys = new SeenKeys()) {
+    super(client, clusterId);
     this.seen = seen;
-    this.#client = client;
-    this.#clusterId = clusterId;
   }
 
   readonly detail = $derived(this.state.kind === 'ready' ? this.state.detail : null);
@@ -156,12 +154,12 @@ export class OpenKey {
     try {
       // The pane reads the lease itself, after it has shown the value.
       const revision = this.pinned ?? undefined;
-      const input = { clusterId: this.#clusterId, key, revision };
+      const input = { clusterId: this.clusterId, key, revision };
       if (early !== undefined && early.detail === undefined) await early.ended;
       abort.signal.throwIfAborted();
       const startMs = early?.detail ? early.startMs : Date.now();
       const detail =
-        early?.detail ?? (await this.#client.call('keys.get', input, { signal: abort.signal }));
+        early?.detail ?? (await this.client.call('keys.get', input, { signal: abort.signal }));
       if (abort.signal.aborted) return;
       this.#showNext();
       if (detail !== null) this.seen.add(key);

@@ -1,4 +1,4 @@
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 
 /** The number of values that are kept, and of reads in progress. */
@@ -18,18 +18,11 @@ export interface EarlyRead {
 }
 
 /** The values of the rows that the user is likely to open next. Each costs one `keys.get`, and is used at most once. */
-export class ReadAhead {
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
+export class ReadAhead extends ClusterModel {
   /** By key in hex, oldest first. */
   readonly #reads = new Map<string, EarlyRead>();
   #isEnabled = false;
   #inProgress = 0;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   /** Allows reads until the returned function is called, which also drops their values. */
   enable(): () => void {
@@ -49,8 +42,8 @@ export class ReadAhead {
     const read: EarlyRead = {
       startMs: Date.now(),
       modRevision,
-      ended: this.#client
-        .call('keys.get', { clusterId: this.#clusterId, key })
+      ended: this.client
+        .call('keys.get', { clusterId: this.clusterId, key })
         // Opening the key reads it again, and shows the error.
         .catch(() => null)
         .then((detail) => {

@@ -1,6 +1,6 @@
 import { tick, untrack } from 'svelte';
 import { SvelteMap } from 'svelte/reactivity';
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyPreview } from '#contract/keys/search.ts';
 import { Scheduler } from '#lib/scheduler.ts';
@@ -27,9 +27,7 @@ interface Read {
 }
 
 /** The value previews and sizes of the visible rows. */
-export class KeyPreviews {
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
+export class KeyPreviews extends ClusterModel {
   readonly #cache = new SvelteMap<string, Cached>();
   /** Whether a read may stop after a few large values. */
   #mayStop = true;
@@ -46,11 +44,6 @@ export class KeyPreviews {
   #lastRead: Promise<void> = Promise.resolve();
   #inProgress: Read | undefined;
   #nextAtMs = 0;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   /** Returns the preview that was read last, so that a cell does not flicker when its key changes. */
   of(row: KeyRow): KeyPreview | null {
@@ -184,14 +177,14 @@ export class KeyPreviews {
     const keys = rows.map(({ key }) => key);
     const revision = this.#revision ?? undefined;
     const input = {
-      clusterId: this.#clusterId,
+      clusterId: this.clusterId,
       keys,
       revision,
       mayStop: this.#mayStop,
       areAdjacent,
     };
     try {
-      const { previews } = await this.#client.call('keys.previews', input, { signal });
+      const { previews } = await this.client.call('keys.previews', input, { signal });
       for (const [i, { key, modRevision }] of rows.slice(0, previews.length).entries()) {
         const value = previews[i] ?? null;
         this.#cache.set(key.toHex(), { modRevision, value });

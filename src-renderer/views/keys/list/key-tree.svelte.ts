@@ -1,4 +1,4 @@
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { KeyLevelEntry } from '#contract/keys/level.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import { equalBytes, prefixRangeEnd } from '#lib/bytes.ts';
@@ -44,13 +44,11 @@ export type TreeRow =
  * The keys under a prefix as a tree, at one revision. Only expanded folders are read, in pages. `rows` is the flattened
  * tree in display order.
  */
-export class KeyTree {
+export class KeyTree extends ClusterModel {
   rows = $state.raw<readonly TreeRow[]>([]);
   /** The row with the keyboard cursor, or -1. */
   cursor = $state(-1);
 
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   #isCounting = false;
   #separator: Uint8Array = new Uint8Array();
   #revision = 0;
@@ -61,11 +59,6 @@ export class KeyTree {
   #drawnRoot: Folder | null = null;
   #abort = new AbortController();
   #inView: readonly [from: number, to: number] = [0, -1];
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   /**
    * Shows a prefix at a revision. If only the revision changes, the old rows stay until the new ones arrive, and
@@ -110,7 +103,7 @@ export class KeyTree {
 
   /** Reads the same folders at a newer revision into another tree, and leaves this one unchanged. */
   async reread(revision: number): Promise<KeyTree> {
-    const tree = new KeyTree(this.#client, this.#clusterId);
+    const tree = new KeyTree(this.client, this.clusterId);
     tree.#drawnRoot = this.#drawnRoot;
     tree.#prefix = this.#prefix;
     tree.#separator = this.#separator;
@@ -204,8 +197,8 @@ export class KeyTree {
     try {
       for (let some = this.#uncounted(); some.length > 0; some = this.#uncounted()) {
         const prefixes = some.map(({ prefix }) => prefix);
-        const input = { clusterId: this.#clusterId, prefixes, revision: this.#revision };
-        const { counts } = await this.#client.call('keys.countFolders', input, { signal });
+        const input = { clusterId: this.clusterId, prefixes, revision: this.#revision };
+        const { counts } = await this.client.call('keys.countFolders', input, { signal });
         for (const [i, folder] of some.entries()) folder.count = counts[i] ?? null;
         const counted = new Set(some);
         this.rows = this.rows.map((row) =>
@@ -240,10 +233,10 @@ export class KeyTree {
     folder.isLoading = true;
     const from = folder.next ?? folder.first;
     try {
-      const response = await this.#client.call(
+      const response = await this.client.call(
         'keys.level',
         {
-          clusterId: this.#clusterId,
+          clusterId: this.clusterId,
           prefix: folder.prefix,
           separator: this.#separator,
           limit: LEVEL_ENTRIES,

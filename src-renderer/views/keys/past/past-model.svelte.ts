@@ -1,4 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 
 /** The ages offered in the "Go back by" menu. */
 const AGES_MS = [60_000, 300_000, 900_000, 3_600_000, 14_400_000, 86_400_000, 604_800_000];
@@ -9,14 +10,12 @@ export interface PastTime {
 }
 
 /** The revision picker: the readable range of revisions and the chosen revision. */
-export class PastModel {
+export class PastModel extends ClusterModel {
   /** The oldest and newest revisions known to be readable. */
   oldest = $state(1);
   newest = $state(1);
   /** The typed or dragged revision. The list follows after a debounce delay. */
   wanted = $state(0);
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #prefix: () => Uint8Array;
   readonly #showRevision: (revision: number) => void;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -28,8 +27,7 @@ export class PastModel {
     prefix: () => Uint8Array,
     showRevision: (revision: number) => void,
   ) {
-    this.#client = client;
-    this.#clusterId = clusterId;
+    super(client, clusterId);
     this.#prefix = prefix;
     this.#showRevision = showRevision;
   }
@@ -44,8 +42,8 @@ export class PastModel {
   /** Reloads the range of readable revisions. */
   async readBounds(): Promise<void> {
     try {
-      const input = { clusterId: this.#clusterId, prefix: this.#prefix() };
-      const { compactedAt, newest } = await this.#client.call('keys.bounds', input);
+      const input = { clusterId: this.clusterId, prefix: this.#prefix() };
+      const { compactedAt, newest } = await this.client.call('keys.bounds', input);
       this.oldest = Math.max(1, compactedAt);
       this.newest = Math.max(newest, this.newest);
     } catch {
@@ -64,15 +62,15 @@ export class PastModel {
 
   /** Returns about when a revision was written, in Unix ms, or null if that is unknown. */
   async timeOf(revision: number): Promise<number | null> {
-    const input = { clusterId: this.#clusterId, revisions: [revision] };
-    return (await this.#client.call('history.times', input))[0] ?? null;
+    const input = { clusterId: this.clusterId, revisions: [revision] };
+    return (await this.client.call('history.times', input))[0] ?? null;
   }
 
   /** Returns the revision that was current at each age, where it is known and still readable. */
   async times(nowMs: number): Promise<PastTime[]> {
     const { oldest } = this;
-    const input = { clusterId: this.#clusterId, timesMs: AGES_MS.map((ageMs) => nowMs - ageMs) };
-    const revisions = await this.#client.call('history.revisions', input);
+    const input = { clusterId: this.clusterId, timesMs: AGES_MS.map((ageMs) => nowMs - ageMs) };
+    const revisions = await this.client.call('history.revisions', input);
     return AGES_MS.flatMap((ageMs, i) => {
       const revision = revisions[i] ?? 0;
       // Without writes in between, several ages map to the same revision.

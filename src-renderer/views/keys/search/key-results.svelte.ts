@@ -1,4 +1,5 @@
 import { asCallError, type ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder, SearchHit } from '#contract/keys/search.ts';
@@ -24,7 +25,7 @@ const MAX_COUNTS = 200;
  * The rows for one query: first the keys that start with its text, which etcd lists directly, then the other matches,
  * which need a scan. A sort replaces both with its own results.
  */
-export class KeyResults {
+export class KeyResults extends ClusterModel {
   readonly pages: KeyPages;
   readonly scan: KeyScan;
   readonly pause = new TypingPause();
@@ -34,8 +35,6 @@ export class KeyResults {
   folder = $state('');
   /** True until it is known whether the query needs a scan. */
   isPlanning = $state(false);
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #readable: () => readonly Listed[];
   readonly #readsLevels: () => boolean;
   /** Key counts by range, so that typing does not count a large cluster again and again. */
@@ -52,9 +51,8 @@ export class KeyResults {
     readable: () => readonly Listed[],
     readsLevels: () => boolean = () => false,
   ) {
+    super(client, clusterId);
     this.#readsLevels = readsLevels;
-    this.#client = client;
-    this.#clusterId = clusterId;
     this.#readable = readable;
     this.pages = new KeyPages(client, clusterId);
     this.scan = new KeyScan(client, clusterId);
@@ -303,7 +301,7 @@ export class KeyResults {
     if (count === undefined) {
       if (this.#counts.size >= MAX_COUNTS) this.#counts.clear();
       const range = { key: prefix, rangeEnd, revision: this.pages.pinned ?? undefined };
-      const counting = this.#client.call('keys.count', { clusterId: this.#clusterId, ...range });
+      const counting = this.client.call('keys.count', { clusterId: this.clusterId, ...range });
       count = counting.then((counted) => counted.count);
       this.#counts.set(name, count);
       // A small range is cheap to count, and may grow.

@@ -1,4 +1,4 @@
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task, type TaskState } from '#api/task.svelte.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
 import type { KeyOrder, SearchHit, SearchProgress } from '#contract/keys/search.ts';
@@ -24,20 +24,13 @@ export interface ScanPlan extends QueryOptions {
 const NO_HITS: readonly SearchHit[] = [];
 
 /** The results of one scan of the cluster. Setting another plan discards them. */
-export class KeyScan {
+export class KeyScan extends ClusterModel {
   plan = $state.raw<ScanPlan | null>(null);
   hits = $state.raw(NO_HITS);
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #task = new Task<'keys.search' | 'keys.sort'>();
   readonly #foundAt = new WeakMap<KeyRow, number>();
   /** Resolves the promise of `run`. */
   #ended: () => void = () => {};
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   get state(): ScanState {
     const { state } = this.#task;
@@ -97,7 +90,7 @@ export class KeyScan {
     const [first, ...moreRanges] = ranges;
     const [text, ...also] = terms;
     const input = {
-      clusterId: this.#clusterId,
+      clusterId: this.clusterId,
       ...first,
       moreRanges,
       revision: revision ?? undefined,
@@ -112,8 +105,8 @@ export class KeyScan {
       this.#ended = resolve;
       if (order === null) {
         const search = { ...input, text, exceptPrefix };
-        this.#task.run(this.#client, 'keys.search', search, handlers);
-      } else this.#task.run(this.#client, 'keys.sort', { ...input, text, order }, handlers);
+        this.#task.run(this.client, 'keys.search', search, handlers);
+      } else this.#task.run(this.client, 'keys.sort', { ...input, text, order }, handlers);
     });
   }
 

@@ -1,5 +1,6 @@
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { TxnOutcome } from '#contract/keys/txn.ts';
 import type { KeyOperation } from '#lib/code/actions.ts';
 import type { TxnDraft } from './txn-draft.svelte.ts';
@@ -13,16 +14,13 @@ export interface TxnDone {
 }
 
 /** Runs the drafted transaction, one request at a time. */
-export class TxnRun {
+export class TxnRun extends ClusterModel {
   done = $state.raw<TxnDone | null>(null);
   readonly call = new Call();
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #recent: RecentTxns;
 
   constructor(client: ContractClient, clusterId: string, recent: RecentTxns) {
-    this.#client = client;
-    this.#clusterId = clusterId;
+    super(client, clusterId);
     this.#recent = recent;
   }
 
@@ -30,10 +28,10 @@ export class TxnRun {
     const { transaction, text } = draft;
     if (transaction === null || this.call.isRunning) return;
     const { compare, success, failure } = transaction;
-    const clusterId = this.#clusterId;
+    const { clusterId } = this;
     const startedMs = performance.now();
     const result = await this.call.write({ action: 'keys.txn', clusterId }, () =>
-      this.#client.call('keys.txn', {
+      this.client.call('keys.txn', {
         clusterId,
         compare: [...compare],
         success: [...success],

@@ -1,31 +1,24 @@
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { EndedLease } from '#contract/leases/ended.ts';
 import { leaseIdMatcher } from '#contract/leases/lease-id.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { wordSpans } from '#lib/text/search-words.ts';
 
 /** The leases that were seen to end, newest first. */
-export class EndedModel {
+export class EndedModel extends ClusterModel {
   /** Null until the first response. */
   leases = $state.raw<readonly EndedLease[] | null>(null);
   readonly call = new Call();
   /** A lease has ended or been granted since the last reading. */
   isOutdated = true;
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   /** Reads the list if it is outdated, or at the user's request. */
   async refresh(isRequested = false): Promise<void> {
     if (!this.isOutdated && !isRequested) return;
     this.isOutdated = false;
     const result = await this.call[isRequested ? 'read' : 'poll']((signal) =>
-      this.#client.call('leases.ended', { clusterId: this.#clusterId }, { signal }),
+      this.client.call('leases.ended', { clusterId: this.clusterId }, { signal }),
     );
     if (result.ok) this.leases = result.value;
     else this.isOutdated = true;

@@ -1,4 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import { termPattern } from '#common/changes/field-term.ts';
 import { clientText } from '#common/clients/wording.ts';
@@ -27,7 +28,7 @@ export interface LockRole {
 const LOOKUP_DELAY_MS = 250;
 
 /** The locks and elections of one cluster. */
-export class LocksModel {
+export class LocksModel extends ClusterModel {
   readonly #task = new Task<'leases.locks'>();
   /** Finds the locks with the typed name, long before `#task` has read all leases. */
   readonly #lookup = new Task<'leases.locks'>();
@@ -49,14 +50,11 @@ export class LocksModel {
     return chosen !== undefined && !(word !== '' && chosen.id.startsWith(word)) ? chosen.id : word;
   });
   readonly #converted = new WeakMap<LockList, LockItem[]>();
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #clock: LeaseClock;
   readonly #nowMs: () => number;
 
   constructor(client: ContractClient, clusterId: string, clock: LeaseClock, nowMs = Date.now) {
-    this.#client = client;
-    this.#clusterId = clusterId;
+    super(client, clusterId);
     this.#clock = clock;
     this.#nowMs = nowMs;
   }
@@ -88,8 +86,8 @@ export class LocksModel {
 
   /** Streams updates until `stop`. Call it again after an error. */
   followLocks(): void {
-    const input = { clusterId: this.#clusterId, acceptsReadable: true };
-    this.#task.follow(this.#client, 'leases.locks', input, {
+    const input = { clusterId: this.clusterId, acceptsReadable: true };
+    this.#task.follow(this.client, 'leases.locks', input, {
       onLatest: () => this.#update(),
     });
   }
@@ -109,8 +107,8 @@ export class LocksModel {
       onLatest();
       return () => {};
     }
-    const input = { clusterId: this.#clusterId, prefix: typedBytes(prefix) };
-    const start = () => this.#lookup.follow(this.#client, 'leases.locks', input, { onLatest });
+    const input = { clusterId: this.clusterId, prefix: typedBytes(prefix) };
+    const start = () => this.#lookup.follow(this.client, 'leases.locks', input, { onLatest });
     const timer = setTimeout(start, LOOKUP_DELAY_MS);
     return () => {
       clearTimeout(timer);

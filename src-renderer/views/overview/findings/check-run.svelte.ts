@@ -1,5 +1,6 @@
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { CallInput } from '#contract/calls.ts';
 
 /** Hashing a database of several gigabytes takes longer than the default time limit. */
@@ -13,17 +14,10 @@ const PLANS: Readonly<Record<CheckRunKind, Omit<CallInput<'diagnosis.run'>, 'clu
 };
 
 /** Runs a full diagnosis on request. Its findings arrive through the overview stream. */
-export class CheckRun {
+export class CheckRun extends ClusterModel<Pick<ContractClient, 'call'>> {
   readonly call = new Call();
   finishedAtMs = $state<number | null>(null);
   #kind = $state<CheckRunKind>('all');
-  readonly #client: Pick<ContractClient, 'call'>;
-  readonly #clusterId: string;
-
-  constructor(client: Pick<ContractClient, 'call'>, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   get running(): CheckRunKind | null {
     return this.call.isRunning ? this.#kind : null;
@@ -33,8 +27,8 @@ export class CheckRun {
     if (this.call.isRunning) return;
     this.#kind = kind;
     this.finishedAtMs = null;
-    const input = { clusterId: this.#clusterId, ...PLANS[kind] };
-    const result = await this.call.read(() => this.#client.call('diagnosis.run', input));
+    const input = { clusterId: this.clusterId, ...PLANS[kind] };
+    const result = await this.call.read(() => this.client.call('diagnosis.run', input));
     if (result.ok) this.finishedAtMs = result.value.atMs;
   }
 }

@@ -1,4 +1,5 @@
 import { type ContractClient, errorText } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { MemberRow, MemberTable } from '#contract/members/members.ts';
 
 export type ChangeKind = 'add' | 'promote' | 'update' | 'remove' | 'move';
@@ -20,29 +21,22 @@ export interface Proposal {
 export type Verification = 'running' | 'done' | { error: string };
 
 /** Reads the member list of a cluster and applies membership changes. */
-export class MembersModel {
+export class MembersModel extends ClusterModel<Pick<ContractClient, 'call'>> {
   table = $state.raw<MemberTable | null>(null);
   /** The error of the last read, if it failed. */
   problem = $state.raw<unknown>(null);
   proposal = $state.raw<Proposal | null>(null);
   verification = $state.raw<Verification>('running');
-  readonly #client: Pick<ContractClient, 'call'>;
-  readonly #clusterId: string;
   /** Reads are numbered, so that a late response cannot replace a newer one. */
   #lastStarted = 0;
   #lastApplied = 0;
-
-  constructor(client: Pick<ContractClient, 'call'>, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   async read(): Promise<void> {
     const number = ++this.#lastStarted;
     let table: MemberTable | null = null;
     let problem: unknown = null;
     try {
-      table = await this.#client.call('members.list', { clusterId: this.#clusterId });
+      table = await this.client.call('members.list', { clusterId: this.clusterId });
     } catch (error) {
       problem = error;
     }
@@ -63,7 +57,7 @@ export class MembersModel {
 
   async #verify(): Promise<Verification> {
     try {
-      await this.#client.call('diagnosis.run', { clusterId: this.#clusterId, depth: 'progress' });
+      await this.client.call('diagnosis.run', { clusterId: this.clusterId, depth: 'progress' });
     } catch (error) {
       return { error: errorText(error) };
     }
@@ -75,23 +69,23 @@ export class MembersModel {
   async change(kind: ChangeKind, member: MemberRow | null, input: ChangeInput): Promise<void> {
     const { insist, peerUrls, deleteData } = input;
     const id = member?.id ?? '';
-    const base = { clusterId: this.#clusterId };
+    const base = { clusterId: this.clusterId };
     switch (kind) {
       case 'add':
-        await this.#client.call('members.add', {
+        await this.client.call('members.add', {
           ...base,
           insist,
           peerUrls: peerUrls.length === 0 ? undefined : peerUrls,
         });
         break;
       case 'promote':
-        await this.#client.call('members.promote', { ...base, id, insist });
+        await this.client.call('members.promote', { ...base, id, insist });
         break;
       case 'update':
-        await this.#client.call('members.update', { ...base, id, insist, peerUrls });
+        await this.client.call('members.update', { ...base, id, insist, peerUrls });
         break;
       case 'remove':
-        await this.#client.call('members.remove', {
+        await this.client.call('members.remove', {
           ...base,
           id,
           insist,
@@ -99,7 +93,7 @@ export class MembersModel {
         });
         break;
       case 'move':
-        await this.#client.call('members.moveLeader', { ...base, id });
+        await this.client.call('members.moveLeader', { ...base, id });
     }
     await this.read();
   }

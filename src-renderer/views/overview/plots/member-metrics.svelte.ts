@@ -1,5 +1,6 @@
 import { Call } from '#api/call.svelte.ts';
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import type { MemberSeries } from '#contract/diagnosis/diagnosis.ts';
 import { roundsOf } from './rounds.ts';
 
@@ -9,7 +10,7 @@ const MIN_SPAN_MS = 30_000;
 const SCRAPE_MS = 5_000;
 
 /** The recent metrics of every member, for the figures and the plots. */
-export class MemberMetrics {
+export class MemberMetrics extends ClusterModel<Pick<ContractClient, 'call'>> {
   series = $state.raw<readonly MemberSeries[]>([]);
   /** When the series were read, on the clock of their points. Null before the first read has ended. */
   readAtMs = $state<number | null>(null);
@@ -22,18 +23,11 @@ export class MemberMetrics {
     const toX = Math.max((this.readAtMs ?? 0) - SCRAPE_MS, ...times);
     return { fromX: Math.min(toX - MIN_SPAN_MS, ...times), toX };
   });
-  readonly #client: Pick<ContractClient, 'call'>;
-  readonly #clusterId: string;
   readonly #reading = new Call();
 
-  constructor(client: Pick<ContractClient, 'call'>, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
-
   async read(atMs: number): Promise<void> {
-    const input = { clusterId: this.#clusterId };
-    const result = await this.#reading.read(() => this.#client.call('diagnosis.series', input));
+    const input = { clusterId: this.clusterId };
+    const result = await this.#reading.read(() => this.client.call('diagnosis.series', input));
     if (result.ok) this.series = result.value;
     else if (result.error === null) return;
     this.failure = this.#reading.errorText || null;

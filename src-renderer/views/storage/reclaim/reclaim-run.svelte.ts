@@ -1,5 +1,6 @@
 import { Call } from '#api/call.svelte.ts';
-import { type ContractClient, isDeclined } from '#api/client.ts';
+import { isDeclined } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import { needsOnlyDefragmentation, reclaimTarget } from '#common/storage/reclaim.ts';
 import type { ReclaimEvent, ReclaimPlan } from '#contract/storage/reclaim.ts';
@@ -9,7 +10,7 @@ import { type Step, stepsOf } from './steps.ts';
 export type ReclaimProblem = 'corrupt' | 'diverged' | 'keepProblem' | 'nothing' | 'needsConsent';
 
 /** One reclaim: its plan, the user's choices and its progress. It uses getters, because it outlives its view. */
-export class ReclaimRun {
+export class ReclaimRun extends ClusterModel {
   readonly planning = new Call();
   readonly task = new Task<'storage.reclaim'>();
   /** It does not follow the cluster, so the history that is deleted is exactly what the user saw. */
@@ -20,13 +21,6 @@ export class ReclaimRun {
   isOutageAccepted = $state(false);
   /** The user has confirmed that the members that cannot be checked have free space. */
   isDoneElsewhere = $state(false);
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   /** Null while the input is invalid. */
   get keepRevisions(): number | null {
@@ -70,9 +64,9 @@ export class ReclaimRun {
     this.events = [];
     this.isOutageAccepted = false;
     this.isDoneElsewhere = false;
-    const input = { clusterId: this.#clusterId };
+    const input = { clusterId: this.clusterId };
     const result = await this.planning.read((signal) =>
-      this.#client.call('storage.reclaimPlan', input, { signal }),
+      this.client.call('storage.reclaimPlan', input, { signal }),
     );
     if (!result.ok) return;
     this.plan = result.value;
@@ -82,7 +76,7 @@ export class ReclaimRun {
   /** Runs the plan. `onEnd` is called after a failure too, because earlier steps may have succeeded. */
   start(onEnd: (isDone: boolean) => void): void {
     if (this.plan === null || this.problem !== null || this.task.state !== 'idle') return;
-    const clusterId = this.#clusterId;
+    const { clusterId } = this;
     const input = {
       clusterId,
       compactTo: this.compactTo,
@@ -90,7 +84,7 @@ export class ReclaimRun {
       insist: this.isOutageAccepted,
       requiresAll: !this.isDoneElsewhere,
     };
-    this.task.run(this.#client, 'storage.reclaim', input, {
+    this.task.run(this.client, 'storage.reclaim', input, {
       write: { action: 'storage.reclaim', clusterId },
       isComplete: ({ kind }) => kind === 'done',
       onItems: (events) => {

@@ -1,6 +1,6 @@
 import { untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task, type TaskState } from '#api/task.svelte.ts';
 import type { IfExpensive } from '#contract/history/replay.ts';
 import type { UsageOrder, UsagePlan, UsageReport } from '#contract/storage/usage.ts';
@@ -13,7 +13,7 @@ const MAX_ROWS = 100;
 const SLASH = 0x2f;
 
 /** The usage scan and its drill-down. The main process keeps the result, so it survives leaving the view. */
-export class UsageModel {
+export class UsageModel extends ClusterModel {
   readonly #task = new Task<'storage.scanUsage'>();
   /** Unlike the task's state, this includes reading the result. */
   state = $state<TaskState>('idle');
@@ -39,15 +39,8 @@ export class UsageModel {
   #isInvalidated = $state(false);
   #slowTimer: ReturnType<typeof setTimeout> | undefined;
   error = $state.raw<unknown>(null);
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #reportCall = new Call();
   readonly #planCall = new Call();
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   /** The folders from the top level to the displayed one. Each label is what its prefix adds to the previous one. */
   readonly trail: { prefix: Uint8Array; label: string }[] = $derived.by(() => {
@@ -77,9 +70,9 @@ export class UsageModel {
   }
 
   async readPlan(): Promise<void> {
-    const input = { clusterId: this.#clusterId, prefix: this.scope };
+    const input = { clusterId: this.clusterId, prefix: this.scope };
     const result = await this.#planCall.read((signal) =>
-      this.#client.call('storage.usagePlan', input, { signal }),
+      this.client.call('storage.usagePlan', input, { signal }),
     );
     if (result.ok) this.plan = result.value;
     // A scan would fail for the same reason, and reports it.
@@ -120,8 +113,8 @@ export class UsageModel {
     this.state = 'running';
     // An earlier result stays until the new one is complete.
     const withPartial = this.report === null;
-    const input = { clusterId: this.#clusterId, prefix: this.scope, ifExpensive, withPartial };
-    this.#task.run(this.#client, 'storage.scanUsage', input, {
+    const input = { clusterId: this.clusterId, prefix: this.scope, ifExpensive, withPartial };
+    this.#task.run(this.client, 'storage.scanUsage', input, {
       onEnd: (error) => {
         clearTimeout(this.#slowTimer);
         if (error === null) void this.#showResult();
@@ -177,8 +170,8 @@ export class UsageModel {
   }
 
   #read(prefix: Uint8Array, order: UsageOrder): Promise<UsageReport | null> {
-    const input = { clusterId: this.#clusterId, prefix, order, limit: MAX_ROWS };
-    return this.#client.call('storage.usage', input);
+    const input = { clusterId: this.clusterId, prefix, order, limit: MAX_ROWS };
+    return this.client.call('storage.usage', input);
   }
 
   #fail(error: unknown): void {

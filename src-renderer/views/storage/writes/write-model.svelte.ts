@@ -1,4 +1,4 @@
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { StorageView } from '#contract/storage/view.ts';
 import type { WriteRate, WriteSample } from '#contract/storage/writes.ts';
@@ -8,7 +8,7 @@ import { isSampleDue, type LastAttempt } from './sample-schedule.ts';
 const NOTABLE: WriteRate = { bytesPerSecond: 1024, writesPerSecond: 2 };
 
 /** Samples the writes while the view is visible. */
-export class WriteModel {
+export class WriteModel extends ClusterModel {
   readonly #task = new Task<'storage.sampleWrites'>();
   /** It stays until the next sample has a result. */
   sample = $state.raw<WriteSample | null>(null);
@@ -19,13 +19,6 @@ export class WriteModel {
   #first: StorageView | null = null;
   #view: StorageView | null = null;
   #last: LastAttempt | null = null;
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   /** Call it with every view while the window is visible. */
   update(view: StorageView): void {
@@ -39,8 +32,8 @@ export class WriteModel {
 
   start(): void {
     if (this.isRunning) return;
-    const input = { clusterId: this.#clusterId };
-    this.#task.run(this.#client, 'storage.sampleWrites', input, {
+    const input = { clusterId: this.clusterId };
+    this.#task.run(this.client, 'storage.sampleWrites', input, {
       isComplete: ({ isDone }) => isDone,
       onLatest: (sample) => {
         this.sample = sample;

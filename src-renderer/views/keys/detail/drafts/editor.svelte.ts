@@ -1,4 +1,5 @@
 import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { type DecoderClient, decoderOf } from '#components/values/decoder-client.svelte.ts';
 import type { KeyDetail, KeyRow } from '#contract/keys/rows.ts';
 import { equalBytes, utf8Encode } from '#lib/bytes.ts';
@@ -29,21 +30,18 @@ class DraftList {
 }
 
 /** The drafts of one cluster. A draft lasts until it is saved or discarded, even while another key is open. */
-export class Editor {
+export class Editor extends ClusterModel {
   #list = $state.raw(new DraftList());
   /** Whether a conflict could go unnoticed until the save, because the keys of the drafts cannot be followed. */
   mayBeOutdated = $state(false);
   readonly decoder: DecoderClient;
-  readonly clusterId: string;
-  readonly #client: ContractClient;
   /** Numbers the observations, so that a slow one cannot replace a later one. */
   #observations = 0;
   readonly #observedAt = new WeakMap<Draft, number>();
 
   constructor(client: ContractClient, clusterId: string) {
+    super(client, clusterId);
     this.decoder = decoderOf(client, clusterId);
-    this.#client = client;
-    this.clusterId = clusterId;
   }
 
   get drafts(): readonly Draft[] {
@@ -128,7 +126,7 @@ export class Editor {
     const at = ++this.#observations;
     // Reading the lease takes another round trip, during which a busy key may change again.
     const input = { clusterId: this.clusterId, key: draft.key };
-    await this.observe(draft, await this.#client.call('keys.get', input), at);
+    await this.observe(draft, await this.client.call('keys.get', input), at);
   }
 
   /** Records the current version of a draft's key, which is null if the key does not exist. */

@@ -1,5 +1,5 @@
 import { SvelteMap } from 'svelte/reactivity';
-import type { ContractClient } from '#api/client.ts';
+import { ClusterModel } from '#api/cluster-model.ts';
 import { Task } from '#api/task.svelte.ts';
 import type { FollowedKeys, SpanContent } from '#contract/keys/live.ts';
 import type { KeyRow } from '#contract/keys/rows.ts';
@@ -22,25 +22,18 @@ interface Change {
 }
 
 /** The current state of the visible rows, as an overlay on their listing. It never adds, removes or moves a row. */
-export class LiveRows {
+export class LiveRows extends ClusterModel {
   /** With `behind`, the keys change too fast to follow. With `lost`, they cannot be watched. */
   state = $state<'starting' | 'live' | 'behind' | 'lost'>('starting');
   /** The number of keys that belong between the visible rows, and of visible rows that no longer exist. */
   added = $state(0);
   deleted = $state(0);
   readonly #task = new Task<'keys.follow'>();
-  readonly #client: ContractClient;
-  readonly #clusterId: string;
   readonly #changes = new SvelteMap<string, Change>();
   readonly #folders = new SvelteMap<string, SpanContent>();
   /** The timers that end the highlights. */
   readonly #highlights = new SvelteMap<string, ReturnType<typeof setTimeout>>();
   #newKeys: string[] = [];
-
-  constructor(client: ContractClient, clusterId: string) {
-    this.#client = client;
-    this.#clusterId = clusterId;
-  }
 
   /** The cause of `lost`. */
   get error(): unknown {
@@ -69,9 +62,9 @@ export class LiveRows {
   /** Follows the spans until the returned function is called. */
   followSpans(shown: readonly ShownSpan[]): () => void {
     const spans = shown.map(({ from, until, limit }) => ({ from, until, limit }));
-    const input = { clusterId: this.#clusterId, spans };
+    const input = { clusterId: this.clusterId, spans };
     const timer = setTimeout(() => {
-      this.#task.follow(this.#client, 'keys.follow', input, {
+      this.#task.follow(this.client, 'keys.follow', input, {
         onLatest: (followed) => this.#take(shown, followed),
         onEnd: () => {
           this.state = 'lost';

@@ -39,6 +39,12 @@ const DISPLAY_STREAMS: ReadonlySet<StreamName> = new Set(
   [...RESUMED_STREAMS].filter((name) => name !== 'clusters.follow'),
 );
 
+/** What a component or model needs to send calls to one cluster. */
+export interface ClusterAccess {
+  client: ContractClient;
+  clusterId: string;
+}
+
 export interface CallOptions {
   signal?: AbortSignal;
   /** The call is another attempt at the previous one of its name, so a guarded cluster does not prompt again. */

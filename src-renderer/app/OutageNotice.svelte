@@ -1,20 +1,18 @@
 <!-- The one report of an outage, above every view: its cause, its effect on the view, and one button. -->
 <script lang="ts">
-import { asSentence, type ContractClient } from '#api/client.ts';
+import { asSentence } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import RetryButton from '#components/RetryButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { useApp, useT } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
 import { statusText } from '#lib/health.ts';
+import type { ClusterProps } from '#lib/view.ts';
 
-interface Props {
-  cluster: ClusterSummary;
+interface Props extends ClusterProps {
   overview: ClusterOverview | null;
-  client: ContractClient;
 }
 
 const { cluster, overview, client }: Props = $props();

@@ -1,13 +1,11 @@
 <!-- Dials an unreachable cluster immediately, and repeats a login that has been rejected. -->
 <script lang="ts">
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import { useT } from '#lib/context.ts';
 import Button from './controls/Button.svelte';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   size?: 'sm' | 'md';
 }
 

@@ -1,6 +1,6 @@
 <!-- Summarises the change between two values that the renderer holds. Mount it only for visible rows. -->
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import { packingOf } from '#common/values/packing.ts';
 import { plainSummaryOf } from '#common/values/summary.ts';
 import { isTooLarge, MAX_CHEAP_SUMMARY_BYTES } from '#common/values/summary-sizes.ts';
@@ -8,9 +8,7 @@ import type { ValueSummary } from '#contract/history/history.ts';
 import { decoderOf } from '../values/decoder-client.svelte.ts';
 import ChangeSummary from './ChangeSummary.svelte';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   key: Uint8Array;
   before: Uint8Array;
   after: Uint8Array;

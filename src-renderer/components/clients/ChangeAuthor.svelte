@@ -1,6 +1,6 @@
 <!-- Names the client that wrote or deleted a key. It shows nothing unless the request was recorded. -->
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import { clientText } from '#common/clients/wording.ts';
 import type { Author } from '#contract/clients/rows.ts';
 import { typedBytes } from '#lib/bytes.ts';
@@ -9,9 +9,7 @@ import { formatClock } from '#lib/format.ts';
 import { Polled } from '#lib/poll.svelte.ts';
 import { authorMessages } from './messages.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   /** The revision of a change, or a deleted key in display form. */
   change: number | string;
   isDeletion: boolean;

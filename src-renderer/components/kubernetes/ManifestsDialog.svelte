@@ -1,16 +1,15 @@
 <!-- Exports Kubernetes objects as YAML for kubectl, and shows what the export changes. -->
 <script lang="ts">
 import { type Snippet, untrack } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
 import { errorText, isExpensive } from '#api/errors.ts';
 import { isContainerKey } from '#common/kubernetes/store.ts';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import type { ManifestNote } from '#contract/kubernetes/manifests.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { fileName, saveBlob } from '#lib/save-file.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import Button from '../controls/Button.svelte';
 import Checkbox from '../controls/Checkbox.svelte';
 import CopyButton from '../controls/CopyButton.svelte';
@@ -26,9 +25,7 @@ import ManifestNotes from './ManifestNotes.svelte';
 import { ManifestsRun } from './manifests-run.svelte.ts';
 import RecoverySteps from './RecoverySteps.svelte';
 
-interface Props {
-  client: ContractClient;
-  cluster: ClusterSummary;
+interface Props extends ClusterProps {
   /** Null while the fields in `children` are invalid. */
   scope: ManifestScope | null;
   /** By default, objects are exported as they are now, or as they were before their deletion. */

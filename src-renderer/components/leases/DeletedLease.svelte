@@ -1,6 +1,6 @@
 <!-- Names the lease that a deleted key had, and what became of it. It shows nothing while that is unknown. -->
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import { leaseFromDeletion } from '#common/leases/deleted-leases.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { Deletion } from '#contract/leases/ended.ts';
@@ -11,9 +11,7 @@ import { RowLookup } from '../values/row-lookup.svelte.ts';
 import { describeDeletedLease, shareLeaseRequests } from './deleted-lease.ts';
 import { deletedLeaseMessages } from './messages.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   deletion: Deletion;
   /** The other keys of a row for one revision. The lease is then named only if all of them had it. */
   others?: readonly Deletion[];

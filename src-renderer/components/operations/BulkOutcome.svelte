@@ -1,5 +1,5 @@
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import type { BulkProgress } from '#contract/keys/bulk.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
@@ -7,12 +7,10 @@ import Notice from '../Notice.svelte';
 import { keysBulkMessages, type OutcomeVerb } from './bulk-messages.ts';
 import SkippedKeysList from './SkippedKeysList.svelte';
 
-interface Props {
+interface Props extends ClusterAccess {
   progress: BulkProgress;
   verb: OutcomeVerb;
   writesPerKey: number;
-  client: ContractClient;
-  clusterId: string;
 }
 
 const { progress, verb, writesPerKey, client, clusterId }: Props = $props();

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { onDestroy, type Snippet } from 'svelte';
+import { type ComponentProps, onDestroy, type Snippet } from 'svelte';
 import type { KeyOrPrefix } from '#common/users/spans.ts';
 import type { ShellText } from '#lib/code/command.ts';
 import { type CommandTarget, undoCommand } from '#lib/code/raftdeck.ts';
@@ -9,23 +9,17 @@ import CommandButton from '../commands/CommandButton.svelte';
 import Button from '../controls/Button.svelte';
 import Meter from '../Meter.svelte';
 import WriteDialog from '../overlays/WriteDialog.svelte';
-import { keysBulkMessages, type OutcomeVerb } from './bulk-messages.ts';
+import { keysBulkMessages } from './bulk-messages.ts';
 import ChangeStatus from './ChangeStatus.svelte';
-import type { ChangeCheck, ChangeRun } from './change-run.svelte.ts';
 
-interface Props {
-  run: ChangeRun<ChangeCheck>;
-  /** The prefix of the test IDs. */
-  name: string;
+interface Props extends ComponentProps<typeof ChangeStatus> {
   title: string;
   intro: string;
   /** The progress text for every phase except undo. */
   progressText: string;
-  checkFailed: (error: string) => string;
   commandTarget: CommandTarget;
   /** The keys and prefixes that the change writes. */
   places: readonly KeyOrPrefix[];
-  verb: OutcomeVerb;
   onclose: () => void;
   /** The form and the preview. */
   children: Snippet;

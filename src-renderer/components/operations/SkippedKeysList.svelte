@@ -1,6 +1,6 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
-import { type ContractClient, errorText } from '#api/client.ts';
+import { type ClusterAccess, errorText } from '#api/client.ts';
 import type { SkippedKey } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -11,9 +11,7 @@ import Notice from '../Notice.svelte';
 import { keysBulkMessages } from './bulk-messages.ts';
 import { SkippedKeys } from './skipped-keys.svelte.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   /** The operation ID. It is read once, so create a new list for another operation. */
   id: string;
 }

@@ -15,19 +15,14 @@ export interface MenuItem {
 </script>
 
 <script lang="ts">
+import type { ComponentProps } from 'svelte';
 import Icon from '../Icon.svelte';
-import Popover, { type Anchor } from './Popover.svelte';
+import Popover from './Popover.svelte';
 
-interface Props {
-  open: boolean;
-  anchor: Anchor | undefined;
-  label: string;
+interface Props extends Omit<ComponentProps<typeof Popover>, 'role' | 'width' | 'children'> {
   items: readonly MenuItem[];
   /** A note below the items. */
   note?: string | null | undefined;
-  align?: 'start' | 'end' | undefined;
-  testid?: string | undefined;
-  onclose: () => void;
 }
 
 const { open, anchor, label, items, note = null, align = 'start', testid, onclose }: Props = $props();

@@ -1,5 +1,5 @@
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import { mayBeMessagePack } from '#common/values/message-pack.ts';
 import { packingOf } from '#common/values/packing.ts';
 import { plainPreview } from '#common/values/preview.ts';
@@ -7,9 +7,7 @@ import type { ValuePreview } from '#contract/values/preview.ts';
 import { decoderOf } from './decoder-client.svelte.ts';
 import PreviewText from './PreviewText.svelte';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   key: Uint8Array;
   /** The complete value. */
   value: Uint8Array;

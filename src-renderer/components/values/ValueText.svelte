@@ -1,5 +1,5 @@
 <script lang="ts">
-import { type ContractClient, errorText } from '#api/client.ts';
+import { type ClusterAccess, errorText } from '#api/client.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import ExactText from '../ExactText.svelte';
@@ -11,9 +11,7 @@ import { valueMessages } from './messages.ts';
 import RevealButton from './RevealButton.svelte';
 import { useIsHidden, useReveal } from './reveal.svelte.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   key: Uint8Array;
   value: Uint8Array;
   modRevision?: number | undefined;

@@ -1,6 +1,6 @@
 <!-- The selected client, with its watches, leases and locks. -->
 <script lang="ts">
-import { type ContractClient, errorText } from '#api/client.ts';
+import { type ClusterAccess, errorText } from '#api/client.ts';
 import { spanText } from '#common/clients/wording.ts';
 import FactStrip from '#components/FactStrip.svelte';
 import KeyName from '#components/KeyName.svelte';
@@ -12,10 +12,8 @@ import { formatDuration, joinSentences } from '#lib/format.ts';
 import { Polled } from '#lib/poll.svelte.ts';
 import { clientsMessages } from './messages.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   view: ClientView;
-  client: ContractClient;
-  clusterId: string;
 }
 
 const { view, client, clusterId }: Props = $props();

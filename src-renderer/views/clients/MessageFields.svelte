@@ -1,6 +1,6 @@
 <!-- A decoded request or response. A value shows as a preview, and completely on a click. -->
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import ExactText from '#components/ExactText.svelte';
 import ValuePreview from '#components/values/ValuePreview.svelte';
 import ValueText from '#components/values/ValueText.svelte';
@@ -9,12 +9,10 @@ import { useMessages } from '#lib/context.ts';
 import { messageLines } from './message-lines.ts';
 import { clientsMessages } from './messages.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   title: string;
   fields: Fields;
   isCut: boolean;
-  client: ContractClient;
-  clusterId: string;
   testid: string;
 }
 

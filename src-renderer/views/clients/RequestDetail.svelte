@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
-import { type ContractClient, errorText } from '#api/client.ts';
+import { type ClusterAccess, errorText } from '#api/client.ts';
 import { hasSecret } from '#common/clients/fields.ts';
 import {
   clientText,
@@ -31,11 +31,9 @@ import { clientsMessages } from './messages.ts';
 import { requestCommand } from './request-command.ts';
 import { isPlainWrite, subjectOf } from './request-subject.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   row: RequestRow;
   prefix: Uint8Array | undefined;
-  client: ContractClient;
-  clusterId: string;
   clientSettings: ClientSettings;
   onclose: () => void;
   /** Further buttons of the header. */

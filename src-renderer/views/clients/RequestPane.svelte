@@ -1,5 +1,4 @@
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
 import { resultText } from '#common/clients/wording.ts';
 import CommandLine from '#components/commands/CommandLine.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -15,11 +14,11 @@ import StreamFoot from '#components/lists/StreamFoot.svelte';
 import StreamList from '#components/lists/StreamList.svelte';
 import Notice from '#components/Notice.svelte';
 import type { ClientList, RequestRow } from '#contract/clients/rows.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { etcdctl } from '#lib/code/etcdctl.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import type { Hidden } from '#lib/hidden.ts';
 import { inLanguage } from '#lib/i18n/main-messages.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import { shownPid } from './client-names.ts';
 import { offerForRow, offerMostFrequent } from './hide-offers.ts';
@@ -37,14 +36,12 @@ import {
 import { subjectOf } from './request-subject.ts';
 import { widened } from './request-widths.ts';
 
-interface Props {
+interface Props extends ClusterProps {
   requests: RequestList;
   list: ClientList | null;
   search: RequestSearch;
   /** The names that several clients have. */
   shared: ReadonlySet<string>;
-  client: ContractClient;
-  cluster: ClusterSummary;
 }
 
 const { requests, list, search, shared, client, cluster }: Props = $props();

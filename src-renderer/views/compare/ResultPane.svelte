@@ -1,4 +1,5 @@
 <script lang="ts">
+import type { ComponentProps } from 'svelte';
 import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import SearchField from '#components/controls/SearchField.svelte';
@@ -6,23 +7,16 @@ import Tabs from '#components/controls/Tabs.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import ListWithDetail from '#components/lists/ListWithDetail.svelte';
 import Skeleton from '#components/Skeleton.svelte';
-import type { CompareEntry } from '#contract/compare/compare.ts';
 import { COMPARE_KINDS, type CompareKind } from '#contract/compare/kinds.ts';
 import { isUnreliable } from '#contract/snapshots/info.ts';
 import { useMessages } from '#lib/context.ts';
 import { formatInteger } from '#lib/format.ts';
 import CompareDetail from './CompareDetail.svelte';
 import CompareList from './CompareList.svelte';
-import type { CompareResult } from './compare-result.svelte.ts';
 import { compareMessages } from './messages.ts';
-import type { Direction, Wording } from './wording.ts';
 
-interface Props {
+interface Props extends ComponentProps<typeof CompareList> {
   client: ContractClient;
-  result: CompareResult;
-  wording: Wording;
-  onapply: (direction: Direction, entry: CompareEntry) => void;
-  onignore: (field: string) => void;
 }
 
 const { client, result, wording, onapply, onignore }: Props = $props();

@@ -1,4 +1,5 @@
 <script lang="ts">
+import type { ComponentProps } from 'svelte';
 import Button from '#components/controls/Button.svelte';
 import Updating from '#components/Updating.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
@@ -6,8 +7,6 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useMessages } from '#lib/context.ts';
 import { hasOutage } from '#lib/outage.svelte.ts';
 import { useIsShown } from '#lib/shown.svelte.ts';
-import type { KeysActions } from './keys-actions.ts';
-import type { KeysModel } from './keys-model.svelte.ts';
 import { useListStatus } from './list/list-status.ts';
 import LiveStatus from './list/live/LiveStatus.svelte';
 import KeysMenu from './menus/KeysMenu.svelte';
@@ -15,12 +14,8 @@ import { keysMessages } from './messages.ts';
 import { keysStoreMessages } from './store-messages.ts';
 import { keysTxnMessages } from './txn/messages.ts';
 
-interface Props {
-  model: KeysModel;
+interface Props extends Omit<ComponentProps<typeof KeysMenu>, 'hasTransactions'> {
   cluster: ClusterSummary;
-  actions: KeysActions;
-  /** The reason that writes are disabled, or null. */
-  refusal: string | null;
 }
 
 const { model, cluster, actions, refusal }: Props = $props();

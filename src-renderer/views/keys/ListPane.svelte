@@ -1,5 +1,5 @@
 <script lang="ts">
-import { type Snippet, untrack } from 'svelte';
+import { type ComponentProps, type Snippet, untrack } from 'svelte';
 import { asCallError, errorText } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Divider from '#components/Divider.svelte';
@@ -8,7 +8,6 @@ import Menu, { type MenuItem } from '#components/overlays/Menu.svelte';
 import type { Anchor } from '#components/overlays/Popover.svelte';
 import { writeMessages } from '#components/overlays/write-messages.ts';
 import ReadFailure from '#components/ReadFailure.svelte';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { BulkScope } from '#contract/keys/bulk.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { afterLastRow } from '#lib/last-row.svelte.ts';
@@ -16,7 +15,6 @@ import { focusPart, isFocusLost } from '#lib/lost-focus.ts';
 import { useIsShown } from '#lib/shown.svelte.ts';
 import { useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import type { BulkKind } from './bulk/bulk-model.svelte.ts';
-import type { KeysModel } from './keys-model.svelte.ts';
 import FlatList from './list/FlatList.svelte';
 import ListEmpty from './list/ListEmpty.svelte';
 import ListHeads from './list/ListHeads.svelte';
@@ -33,17 +31,11 @@ import { type RowTarget, scopeOf } from './list/row-target.ts';
 import SelectionBar from './list/SelectionBar.svelte';
 import TreeList from './list/TreeList.svelte';
 import { keysMenuMessages } from './menus/messages.ts';
-import type { ObjectMenus } from './menus/object-menus.ts';
 import { keysMessages } from './messages.ts';
 import type { Query } from './search/query.ts';
 import ScanStatus from './search/ScanStatus.svelte';
 
-interface Props {
-  model: KeysModel;
-  cluster: ClusterSummary;
-  menus: ObjectMenus;
-  /** The reason that writes are disabled, or null. */
-  refusal: string | null;
+interface Props extends ComponentProps<typeof SelectionBar> {
   /** The detail pane, which is shown beside the list while a key is open. */
   children: Snippet;
 }

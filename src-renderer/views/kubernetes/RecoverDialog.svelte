@@ -1,21 +1,18 @@
 <!-- Lets the user choose a namespace, a kind and a revision to export. -->
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
 import Select from '#components/controls/Select.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import ManifestsDialog from '#components/kubernetes/ManifestsDialog.svelte';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { Inventory } from '#contract/kubernetes/inventory.ts';
 import type { ManifestScope } from '#contract/kubernetes/kubernetes-store.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import { groupBy, type Slice, sortGroups } from './groups.ts';
 import { inventoryMessages } from './messages.ts';
 
-interface Props {
-  client: ContractClient;
-  cluster: ClusterSummary;
+interface Props extends ClusterProps {
   store: string;
   /** Null if the store has not been scanned. The names are then typed without suggestions. */
   inventory: Inventory | null;

@@ -17,7 +17,7 @@ import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatClock, joinSentences } from '#lib/format.ts';
 import { poll } from '#lib/poll.ts';
 import { warnOfUntold } from '#lib/untold-clients.ts';
-import type { ViewProps } from '#lib/view.ts';
+import type { Sentence, ViewProps } from '#lib/view.ts';
 import { useScroll } from '#lib/workspace/view-state.svelte.ts';
 import ActionNotices from './ActionNotices.svelte';
 import EventsSection from './events/EventsSection.svelte';
@@ -43,7 +43,7 @@ import { MemberMetrics } from './plots/member-metrics.svelte.ts';
 import PlotsSection from './plots/PlotsSection.svelte';
 import QuorumHelp from './QuorumHelp.svelte';
 import { isOutOfService, startOrder } from './quorum-help.ts';
-import { type Sentence, sentenceOf } from './sentence.ts';
+import { sentenceOf } from './sentence.ts';
 import { upgradeMessages } from './upgrade/messages.ts';
 import UpgradeDialog from './upgrade/UpgradeDialog.svelte';
 

@@ -3,11 +3,12 @@ import type { ClusterHealth, ClusterSummary } from '#contract/clusters/summary.t
 import type { Check, Finding } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview, NodeView } from '#contract/overview/overview.ts';
 import { I18n } from '#lib/i18n/i18n.svelte.ts';
+import type { Sentence } from '#lib/view.ts';
 import { downNode, node, overview, summary } from '#testing/fake-client.ts';
 import { diagnosis, finding } from '#testing/findings.ts';
 import { membersSummary } from './members/summary.ts';
 import { overviewMessages } from './messages.ts';
-import { type Sentence, sentenceOf } from './sentence.ts';
+import { sentenceOf } from './sentence.ts';
 
 const i18n = new I18n('en');
 const w = i18n.messages(overviewMessages);

@@ -7,17 +7,12 @@ import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { isProblem } from '#contract/diagnosis/findings.ts';
 import type { ClusterOverview } from '#contract/overview/overview.ts';
 import { formatClock, formatDuration, joinSentences, type Language } from '#lib/format.ts';
+import type { Sentence } from '#lib/view.ts';
 import { groupFindings } from './findings/groups.ts';
 import { isUp, type OverviewLookup, refusalOf, upNodes } from './overview-model.ts';
 
 /** More members than this are counted instead of named. */
 const MAX_NAMES = 3;
-
-export interface Sentence {
-  tone: 'plain' | 'warn' | 'danger';
-  lead: string;
-  rest: string;
-}
 
 export interface SentenceContext {
   cluster: ClusterSummary;

@@ -1,6 +1,8 @@
 // Formats the Raft status, member states, events and active faults.
+
 import type { RaftEventView, RaftMemberView, RaftView } from '#contract/raft/raft.ts';
 import { formatGap, joinSentences, type Language } from '#lib/format.ts';
+import type { Sentence } from '#lib/view.ts';
 import { type ActiveFault, activeFaults, type FaultedMember, isolatedIn } from './fault-plan.ts';
 import { progressOf } from './member-facts.ts';
 import type { RaftTranslate } from './messages.ts';
@@ -62,7 +64,7 @@ export function sentenceOf(
   w: RaftTranslate,
   /** Whether the member list is complete. */
   isMemberListKnown = true,
-): { lead: string; rest: string; tone: 'plain' | 'warn' | 'danger' } {
+): Sentence {
   const responding = view.members.filter(({ source }) => source !== null);
   if (responding.length === 0) {
     const isAccessDenied = view.members.some(({ reach }) => reach === 'refuses');

@@ -4,8 +4,8 @@ export type StorageDialog =
 </script>
 
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
-import type { ClientSettings, ClusterSummary } from '#contract/clusters/summary.ts';
+import type { ClusterProps } from '#lib/view.ts';
+import type { ClientSettings } from '#contract/clusters/summary.ts';
 import type { NodeView } from '#contract/overview/overview.ts';
 import { defragOrder } from '#common/storage/defrag-order.ts';
 import type { StorageView } from '#contract/storage/view.ts';
@@ -26,10 +26,8 @@ import type { ReclaimRun } from './reclaim/reclaim-run.svelte.ts';
 import type { StorageModel } from './storage-model.svelte.ts';
 import { storageToolMessages } from './tool-messages.ts';
 
-interface Props {
+interface Props extends ClusterProps {
   dialog: StorageDialog | null;
-  cluster: ClusterSummary;
-  client: ContractClient;
   model: StorageModel;
   view: StorageView;
   nodes: readonly NodeView[];

@@ -20,13 +20,12 @@ export interface StorageSteps {
 </script>
 
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import Fold from '#components/Fold.svelte';
 import { planMessages } from '#components/plan/messages.ts';
 import PlanSection from '#components/plan/PlanSection.svelte';
 import PlanSteps from '#components/plan/PlanSteps.svelte';
 import { isCommand, optionValues, planItems, type StepButton } from '#components/plan/plan-steps.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { type CheckId, type Diagnosis, withSymptoms } from '#contract/diagnosis/findings.ts';
 import type { Step } from '#contract/diagnosis/steps.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -34,9 +33,7 @@ import { storageMessages } from './messages.ts';
 import { storageToolMessages } from './tool-messages.ts';
 import { writeMessages } from './writes/messages.ts';
 
-interface Props {
-  client: ContractClient;
-  cluster: ClusterSummary;
+interface Props extends ClusterProps {
   diagnosis: Diagnosis;
   can: StorageSteps;
 }

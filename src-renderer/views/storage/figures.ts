@@ -8,6 +8,7 @@ import { splitUnit } from '#components/figure-unit.ts';
 import type { Forecast, StorageView } from '#contract/storage/view.ts';
 import { formatBytes, formatInteger, roundDuration } from '#lib/format.ts';
 import type { MessageLookup } from '#lib/i18n/i18n.svelte.ts';
+import type { Sentence } from '#lib/view.ts';
 import type { figureMessages } from './figure-messages.ts';
 import { alarmsOf, fullest, gauges, hasFreeSpace, hasMixedQuotas } from './quota.ts';
 import type { Reclaimable } from './usage/reclaim-estimate.ts';
@@ -19,13 +20,6 @@ const MINUTE_MS = 60_000;
 const SECONDS_PER_HOUR = 3_600;
 /** A trend is extrapolated to at most this many times the observed period: one hour for each minute. */
 const MAX_EXTRAPOLATION = 60;
-
-export interface Sentence {
-  /** The answer, which has the colour of `tone`. */
-  lead: string;
-  rest: string;
-  tone: 'plain' | 'warn' | 'danger';
-}
 
 /** Returns the time until the database is full, if the measurements are long enough to support it. */
 export function supportedMs(trend: Forecast): number | null {

@@ -1,16 +1,14 @@
 <script lang="ts">
 import { onDestroy, untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import { useMessages, useT } from '#lib/context.ts';
 import { usersMessages } from './messages.ts';
 import { isPassword } from './password-rule.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   /** The initial user name: the previous user, or the most likely one. */
   user?: string | undefined;
   /** Known user names, offered as suggestions. */

@@ -1,13 +1,11 @@
 <script lang="ts">
 import { onMount, type Snippet, tick, untrack } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
 import CommandLine from '#components/commands/CommandLine.svelte';
 import Button from '#components/controls/Button.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import HiddenBar from '#components/lists/HiddenBar.svelte';
 import StreamFoot from '#components/lists/StreamFoot.svelte';
 import SampleButton from '#components/sample/SampleButton.svelte';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayBytes, displayShort, utf8Encode } from '#lib/bytes.ts';
 import { markValue } from '#lib/code/command.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
@@ -15,6 +13,7 @@ import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes } from '#lib/format.ts';
 import type { Hidden } from '#lib/hidden.ts';
 import { focusPart } from '#lib/lost-focus.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import { SavedHidden } from '#lib/workspace/saved-hidden.svelte.ts';
 import EventTable from './events/EventTable.svelte';
 import { MAX_LOG_BYTES, MAX_LOG_EVENTS } from './events/event-log.ts';
@@ -26,10 +25,8 @@ import { MAX_REPLAYED_EVENTS } from './watch-board.svelte.ts';
 import type { WatchSession } from './watch-session.svelte.ts';
 import { isEveryKey, targetText, type WatchTarget, withoutStar } from './watch-target.ts';
 
-interface Props {
+interface Props extends ClusterProps {
   session: WatchSession;
-  client: ContractClient;
-  cluster: ClusterSummary;
   /** Lists the ranges that this user has permission to watch. */
   readable: Snippet;
   /** Closes this watch, and shows another in its place. */

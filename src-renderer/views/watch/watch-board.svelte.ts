@@ -1,4 +1,4 @@
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import { toDeletion } from '#common/leases/deleted-leases.ts';
 import type { Schedule } from './frame-schedule.ts';
 import type { Arrival } from './hold.svelte.ts';
@@ -19,9 +19,7 @@ export const MAX_SESSIONS = 8;
 /** The number of events per watch that are replayed after a reload. */
 export const MAX_REPLAYED_EVENTS = 1_000;
 
-export interface BoardOptions {
-  client: ContractClient;
-  clusterId: string;
+export interface BoardOptions extends ClusterAccess {
   schedule: Schedule;
   nowMs: () => number;
   savedRules: SavedRules;

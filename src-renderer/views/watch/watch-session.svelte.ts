@@ -1,4 +1,4 @@
-import { asCallError, type ContractClient } from '#api/client.ts';
+import { asCallError, type ClusterAccess } from '#api/client.ts';
 import { isExpensive } from '#api/errors.ts';
 import { Task } from '#api/task.svelte.ts';
 import { WatchCursor } from '#common/watch/watch-cursor.ts';
@@ -24,11 +24,9 @@ const LATE_START_MS = 5_000;
 /** Receives every new event once, on arrival, even while the list is frozen. */
 export type Observe = (session: WatchSession, arrival: Arrival) => void;
 
-export interface SessionOptions {
+export interface SessionOptions extends ClusterAccess {
   id: number;
   target: WatchTarget;
-  client: ContractClient;
-  clusterId: string;
   schedule: Schedule;
   nowMs: () => number;
   log?: EventLog | undefined;

@@ -1,4 +1,5 @@
 /** Applies all rules to a cluster's observations. This is the only place that decides whether a cluster is healthy. */
+
 import type { ClusterHealth } from '#contract/clusters/summary.ts';
 import { factsOf } from '#contract/diagnosis/facts.ts';
 import {
@@ -10,6 +11,7 @@ import {
   isProblem,
   SEVERITIES,
 } from '#contract/diagnosis/findings.ts';
+import type { NodeView } from '#contract/overview/overview.ts';
 import { planRepair } from '../plan/plan.ts';
 import { authDiverged } from './auth-diverged.ts';
 import { memberDown, memberUnstarted, noDatabase } from './availability.ts';
@@ -88,12 +90,7 @@ export interface Assessment {
   members: MemberAssessment[];
 }
 
-export interface MemberAssessment {
-  isWorking: boolean | null;
-  isStale?: true;
-  cutFrom: string[];
-  quotaBytes: number | null;
-}
+export type MemberAssessment = Pick<NodeView, 'isWorking' | 'isStale' | 'cutFrom' | 'quotaBytes'>;
 
 export function diagnose(listed: Observations): Assessment {
   const seen = withoutStale(listed);

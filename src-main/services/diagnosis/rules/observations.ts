@@ -2,8 +2,10 @@
  * Everything that the rules know about a cluster. It is plain data, so that tests can replay recordings. Times that end
  * in `AtMs` or `SinceMs` are on the app's monotonic clock, and IDs are in hex.
  */
+
 import type { DeploymentId } from '#contract/diagnosis/deployments.ts';
 import type { AddressState, CertificateRole } from '#contract/diagnosis/facts.ts';
+import type { MemberRow } from '#contract/members/members.ts';
 import type { MemberReachability, NodeProcessState } from '#contract/overview/overview.ts';
 
 /** Whether the cluster serves this app's connection. It implies nothing about individual members. */
@@ -202,13 +204,7 @@ export interface Responder {
   members: ListedMember[] | null;
 }
 
-export interface ListedMember {
-  id: string;
-  name: string;
-  isLearner: boolean;
-  clientUrls: string[];
-  peerUrls: string[];
-}
+export type ListedMember = Pick<MemberRow, 'id' | 'name' | 'isLearner' | 'clientUrls' | 'peerUrls'>;
 
 /** A Status request, a linearizable read and another Status request, sent to one member in sequence. */
 export interface Probe {

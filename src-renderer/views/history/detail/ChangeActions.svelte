@@ -1,6 +1,5 @@
 <!-- The buttons for one changed key. -->
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
 import { deletionMarkOf } from '#common/kubernetes/deletion-mark.ts';
 import { isSensitive } from '#common/values/sensitive.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
@@ -8,7 +7,6 @@ import Button from '#components/controls/Button.svelte';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import RevertEditButton from '#components/operations/RevertEditButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ChangedValues, KeyChange } from '#contract/history/history.ts';
 import type { KeyOperation } from '#contract/keys/operations.ts';
 import { displayBytes } from '#lib/bytes.ts';
@@ -16,11 +14,10 @@ import { putIf } from '#lib/code/actions.ts';
 import { toEtcdctl } from '#lib/code/etcdctl.ts';
 import { toTypeScript } from '#lib/code/typescript.ts';
 import { useApp, useMessages } from '#lib/context.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import { historyMessages } from '../messages.ts';
 
-interface Props {
-  client: ContractClient;
-  cluster: ClusterSummary;
+interface Props extends ClusterProps {
   change: KeyChange;
   /** The user's own operation that made the change, if any. */
   operation?: KeyOperation | null;

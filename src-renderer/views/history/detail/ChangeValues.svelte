@@ -1,15 +1,13 @@
 <!-- The values of one key before and after a change. -->
 <script lang="ts">
-import { type ContractClient, errorText } from '#api/client.ts';
+import { type ClusterAccess, errorText } from '#api/client.ts';
 import Notice from '#components/Notice.svelte';
 import ValueDiff from '#components/values/ValueDiff.svelte';
 import type { ChangedValues } from '#contract/history/history.ts';
 import { useMessages } from '#lib/context.ts';
 import { historyMessages } from '../messages.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   key: Uint8Array;
   /** Both are undefined while the values are read. */
   values: ChangedValues | undefined;

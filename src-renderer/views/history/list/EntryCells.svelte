@@ -1,5 +1,5 @@
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import { keyCount } from '#common/changes/run-rules.ts';
 import { deletionsOf } from '#common/leases/deleted-leases.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
@@ -21,14 +21,12 @@ import ChangeCounts from './ChangeCounts.svelte';
 import { listOthers, type RowLabel } from './row-label.ts';
 import { hasUncertainKeys, kindOf, revisionOf, timeRangeOf } from './rows.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   row: FoldedRow;
   label: RowLabel;
   /** The words of the search. */
   words: readonly string[];
   operations: OperationsModel;
-  client: ContractClient;
-  clusterId: string;
   /** Expands or collapses a run. */
   ontoggle?: () => void;
 }

@@ -1,7 +1,7 @@
 <!-- Reports what may belong to the same accident, but is not reverted. It shows nothing if there is no sign of that. -->
 <script lang="ts">
 import { getAbortSignal } from 'svelte';
-import { type ContractClient, errorText } from '#api/client.ts';
+import { type ClusterAccess, errorText } from '#api/client.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
 import KeyName from '#components/KeyName.svelte';
 import { Latest } from '#components/values/latest.svelte.ts';
@@ -10,9 +10,7 @@ import { useMessages } from '#lib/context.ts';
 import { historyMessages } from '../messages.ts';
 import type { RevisionTarget } from './revert-run.svelte.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   target: RevisionTarget;
   /** The user cannot read all keys, which the dialog reports. */
   isRestricted: boolean;

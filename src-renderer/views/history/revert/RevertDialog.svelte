@@ -1,6 +1,5 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import ChangeDialog from '#components/operations/ChangeDialog.svelte';
@@ -9,18 +8,16 @@ import { outcomeVerb } from '#components/operations/operation-title.ts';
 import PlanKeys from '#components/operations/PlanKeys.svelte';
 import PlanNotices from '#components/operations/PlanNotices.svelte';
 import RevertEditButton from '#components/operations/RevertEditButton.svelte';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useAccess } from '#lib/access.svelte.ts';
 import { useApp, useMessages } from '#lib/context.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import { historyMessages } from '../messages.ts';
 import OtherChanges from './OtherChanges.svelte';
 import RevertedKeys from './RevertedKeys.svelte';
 import { revertCommand } from './revert-command.ts';
 import { RevertRun, type RevertTarget, UndoRun } from './revert-run.svelte.ts';
 
-interface Props {
-  client: ContractClient;
-  cluster: ClusterSummary;
+interface Props extends ClusterProps {
   target: RevertTarget;
   /** Receives the last operation that the dialog has started, if any. */
   onclose: (operationId: string | null) => void;

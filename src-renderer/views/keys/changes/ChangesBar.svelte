@@ -1,15 +1,14 @@
 <script lang="ts">
 import { tick, untrack } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
 import Button from '#components/controls/Button.svelte';
 import Icon from '#components/Icon.svelte';
 import UnsavedDot from '#components/UnsavedDot.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayShort, equalBytes } from '#lib/bytes.ts';
 import { usePalette, useShortcuts } from '#lib/commands.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { isFocusLost } from '#lib/lost-focus.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import type { Preferences } from '../detail/preferences.svelte.ts';
 import type { KeysModel } from '../keys-model.svelte.ts';
 import { keysMessages } from '../messages.ts';
@@ -19,10 +18,8 @@ import { followDrafts } from './follow-drafts.svelte.ts';
 import { keyChangesMessages } from './messages.ts';
 import { saveAndReport } from './save-and-report.ts';
 
-interface Props {
+interface Props extends ClusterProps {
   model: KeysModel;
-  client: ContractClient;
-  cluster: ClusterSummary;
   preferences: Preferences;
   /** Takes the result of the visible merge. Returns false if that merge still has conflicts. */
   finishMerge: () => boolean;

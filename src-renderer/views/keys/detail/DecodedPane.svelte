@@ -1,4 +1,5 @@
 <script lang="ts">
+import type { ComponentProps } from 'svelte';
 import { errorText } from '#api/client.ts';
 import { asSentence } from '#api/errors.ts';
 import Button from '#components/controls/Button.svelte';
@@ -14,26 +15,19 @@ import { displayText } from '#lib/bytes.ts';
 import { useMessages } from '#lib/context.ts';
 import { keysMessages } from '../messages.ts';
 import CodeEditor from './code-editor/CodeEditor.svelte';
-import type { EditorMemory } from './code-editor/code-editor.ts';
-import { isDecodedKind, type ViewKind } from './content.ts';
+import { isDecodedKind } from './content.ts';
 import type { Decoding } from './decoding.svelte.ts';
-import type { ViewerTyping } from './drafts/viewer-typing.svelte.ts';
 import { decoderMessages } from './schemas/messages.ts';
 import ValuePane from './ValuePane.svelte';
 
 /** Shows the open value: decoded if that is its viewer, otherwise as stored, and in both cases masked. */
-interface Props {
+interface Props extends Omit<ComponentProps<typeof ValuePane>, 'value'> {
   /** The key in display form. */
   subject: string;
   decoding: Decoding;
-  kind: ViewKind;
   /** Whether the value may be a protobuf message. */
   isBinary: boolean;
-  wrap: boolean;
-  memory?: EditorMemory | undefined;
   match: TextMatch | null;
-  typing?: ViewerTyping | undefined;
-  onescape?: (() => void) | undefined;
   onhex: () => void;
   onreveal: (isRevealed: boolean) => void;
   ondialog: (dialog: 'schemas' | 'encryption') => void;

@@ -1,12 +1,10 @@
 <!-- Names the lease of a key that was deleted while it was open. -->
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import DeletedLease from '#components/leases/DeletedLease.svelte';
 import { Latest } from '#components/values/latest.svelte.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   key: Uint8Array;
 }
 

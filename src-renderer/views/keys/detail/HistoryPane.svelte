@@ -1,6 +1,5 @@
 <script lang="ts">
 import { onMount, untrack } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -12,7 +11,6 @@ import VirtualList from '#components/lists/VirtualList.svelte';
 import Notice from '#components/Notice.svelte';
 import Skeleton from '#components/Skeleton.svelte';
 import { decoderOf } from '#components/values/decoder-client.svelte.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { displayShort } from '#lib/bytes.ts';
@@ -21,6 +19,7 @@ import { formatDateTime, formatInteger, formatVersion, formatWhen } from '#lib/f
 import { isTextField } from '#lib/keyboard.ts';
 import { parseSearchWords } from '#lib/text/search-words.ts';
 import { describeRange, formatLatest } from '#lib/time-range.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import { keysMessages } from '../messages.ts';
 import { commandChoice } from './command-choice.ts';
 import type { ViewKind } from './content.ts';
@@ -33,10 +32,8 @@ import VersionDiff from './VersionDiff.svelte';
 import { VersionSearch } from './version-search.svelte.ts';
 import { VersionValues } from './version-values.ts';
 
-interface Props {
+interface Props extends ClusterProps {
   key: Uint8Array;
-  client: ContractClient;
-  cluster: ClusterSummary;
   /** The mod revision of the key when the list was read, or 0 if the key did not exist. */
   modRevision: number;
   /** Whether the key has changed since. */

@@ -1,6 +1,6 @@
 <!-- The part of the metadata line that names the watchers of the open key and its last writer, if there are any. -->
 <script lang="ts">
-import { ContractCallError, type ContractClient, errorText } from '#api/client.ts';
+import { type ClusterAccess, ContractCallError, errorText } from '#api/client.ts';
 import { clientText } from '#common/clients/wording.ts';
 import { typedBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
@@ -8,9 +8,7 @@ import { formatClock } from '#lib/format.ts';
 import { Polled } from '#lib/poll.svelte.ts';
 import { keyClientMessages } from './client-messages.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   /** The key in display form. */
   text: string;
   modRevision: number;

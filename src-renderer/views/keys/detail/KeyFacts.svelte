@@ -1,13 +1,12 @@
 <!-- The line of metadata below the name of a key. A fact that is empty is left out. -->
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { afterFrame } from '#lib/after-frame.ts';
 import { displayBytes } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDateTime, formatTtl } from '#lib/format.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import { keysStoreMessages } from '../store-messages.ts';
 import KeyClients from './KeyClients.svelte';
 import KeyLease from './KeyLease.svelte';
@@ -15,13 +14,11 @@ import { keyDetailMessages } from './messages.ts';
 import { metadataFacts } from './metadata-facts.ts';
 import { timeAgo } from './time-ago.ts';
 
-interface Props {
+interface Props extends ClusterProps {
   detail: KeyDetail;
   isPast: boolean;
   /** Adds the facts that are rarely needed. */
   showsAll: boolean;
-  cluster: ClusterSummary;
-  client: ContractClient;
   onexpired: () => void;
 }
 

@@ -1,5 +1,4 @@
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
 import MoreButton from '#components/controls/MoreButton.svelte';
@@ -7,26 +6,24 @@ import KeyName from '#components/KeyName.svelte';
 import ManifestsButton from '#components/kubernetes/ManifestsButton.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { plainText } from '#lib/bytes.ts';
 import { deleteIf } from '#lib/code/actions.ts';
 import { useMessages } from '#lib/context.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import { keysMessages } from '../messages.ts';
 import { commandChoice } from './command-choice.ts';
 import KeyFacts from './KeyFacts.svelte';
 import { keyDetailMessages } from './messages.ts';
 import type { Preferences } from './preferences.svelte.ts';
 
-interface Props {
+interface Props extends ClusterProps {
   key: Uint8Array;
   /** The key in display form. */
   text: string;
   detail: KeyDetail | null;
   /** Whether the key is shown at a past revision. */
   isPast: boolean;
-  cluster: ClusterSummary;
-  client: ContractClient;
   preferences: Preferences;
   /** Returns the items of the key's menu, which is the same as in its row. */
   keyItems: () => MenuItem[];

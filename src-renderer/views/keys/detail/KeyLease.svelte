@@ -1,6 +1,6 @@
 <!-- The part of the metadata line that links to the key's lease and counts it down. -->
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import { formatLeaseId } from '#contract/leases/lease-id.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatTtl } from '#lib/format.ts';
@@ -11,9 +11,7 @@ import { keysMessages } from '../messages.ts';
 import { LeaseClock, READ_EVERY_MS } from './lease-clock.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   lease: string;
   /** Whether the key is shown at a past revision. Its lease may have expired since. */
   isPast: boolean;

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { type ContractClient, errorText } from '#api/client.ts';
+import { errorText } from '#api/client.ts';
 import ChangeAuthor from '#components/clients/ChangeAuthor.svelte';
 import Button from '#components/controls/Button.svelte';
 import CopyButton from '#components/controls/CopyButton.svelte';
@@ -14,7 +14,6 @@ import Skeleton from '#components/Skeleton.svelte';
 import { valueMessages } from '#components/values/messages.ts';
 import RevealButton from '#components/values/RevealButton.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { KeyDetail } from '#contract/keys/rows.ts';
 import { displayBytes, equalBytes } from '#lib/bytes.ts';
 import { usePalette, useShortcuts } from '#lib/commands.ts';
@@ -22,6 +21,7 @@ import { useApp, useMessages, useT } from '#lib/context.ts';
 import { reveal } from '#lib/reveal.ts';
 import { useIsShown, whileShown } from '#lib/shown.svelte.ts';
 import { unowned } from '#lib/unowned.svelte.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import { discardMerge, discardWithUndo } from '../changes/discard.ts';
 import { keyChangesMessages } from '../changes/messages.ts';
 import type { KeyBrowser } from '../key-browser.svelte.ts';
@@ -55,10 +55,8 @@ import { decoderMessages } from './schemas/messages.ts';
 import { searchMatchOf } from './search-matches.ts';
 import { folderOf } from './viewer-memory.ts';
 
-interface Props {
+interface Props extends ClusterProps {
   browser: KeyBrowser;
-  client: ContractClient;
-  cluster: ClusterSummary;
   preferences: Preferences;
   /** The selection and scroll position of the open tab's viewer. */
   viewerMemory: EditorMemory | undefined;

@@ -1,15 +1,13 @@
 <!-- Summarises what one version of a key changed. Mount it only for visible rows. -->
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import ValueChange from '#components/changes/ValueChange.svelte';
 import type { ChangedValues } from '#contract/history/history.ts';
 import { useMessages } from '#lib/context.ts';
 import { keyDetailMessages } from './messages.ts';
 import type { VersionValues } from './version-values.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   values: VersionValues;
   revision: number;
 }

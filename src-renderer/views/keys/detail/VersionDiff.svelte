@@ -1,6 +1,6 @@
 <!-- Compares the selected version of a key with the previous or the pinned one. -->
 <script lang="ts">
-import { type ContractClient, errorText } from '#api/client.ts';
+import { type ClusterAccess, errorText } from '#api/client.ts';
 import EmptyState from '#components/EmptyState.svelte';
 import DeletedLease from '#components/leases/DeletedLease.svelte';
 import Skeleton from '#components/Skeleton.svelte';
@@ -11,10 +11,8 @@ import { useMessages } from '#lib/context.ts';
 import type { KeyHistory } from './key-history.svelte.ts';
 import { keyDetailMessages } from './messages.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   history: KeyHistory;
-  client: ContractClient;
-  clusterId: string;
 }
 
 const { history, client, clusterId }: Props = $props();

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import { type ContractClient, errorText } from '#api/client.ts';
+import { type ClusterAccess, errorText } from '#api/client.ts';
 import IconButton from '#components/controls/IconButton.svelte';
 import EmptyState from '#components/EmptyState.svelte';
 import ExactText from '#components/ExactText.svelte';
@@ -15,9 +15,7 @@ import { keysMessages } from '../messages.ts';
 import { FollowedKey } from './followed-key.svelte.ts';
 import { keyTabsMessages } from './messages.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   seen: SeenKeys;
   from: Uint8Array;
   to: Uint8Array;

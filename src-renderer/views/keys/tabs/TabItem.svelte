@@ -1,6 +1,6 @@
 <script lang="ts">
 import { untrack } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import ExactText from '#components/ExactText.svelte';
 import { useMessages } from '#lib/context.ts';
 import ChangeHighlight from '../detail/ChangeHighlight.svelte';
@@ -9,12 +9,10 @@ import { FollowedKey } from './followed-key.svelte.ts';
 import type { KeyTab } from './key-tabs.svelte.ts';
 import { keyTabsMessages } from './messages.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   tab: KeyTab;
   label: string;
   model: KeysModel;
-  client: ContractClient;
-  clusterId: string;
 }
 
 /** The content of a key's tab. A background tab follows its key, to show that it has changed or was deleted. */

@@ -1,6 +1,6 @@
 <script lang="ts">
 import { type Snippet, tick } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import TabStrip from '#components/controls/TabStrip.svelte';
 import Icon from '#components/Icon.svelte';
 import type { MenuItem } from '#components/overlays/Menu.svelte';
@@ -17,10 +17,8 @@ import { keepOnOpeningDoubleClick } from './opening-double-click.ts';
 import TabItem from './TabItem.svelte';
 import { tabLabels } from './tab-label.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   model: KeysModel;
-  client: ContractClient;
-  clusterId: string;
   /** Returns the focus to the list. */
   onback: () => void;
   /** The pane of the active key. */

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { type ContractClient, errorText } from '#api/client.ts';
+import { type ClusterAccess, errorText } from '#api/client.ts';
 import { plainPreview } from '#common/values/preview.ts';
 import Badge from '#components/Badge.svelte';
 import KeyName from '#components/KeyName.svelte';
@@ -14,10 +14,8 @@ import { MAX_TXN_ROWS } from '#lib/limits.ts';
 import { keysTxnMessages } from './messages.ts';
 import type { TxnRun } from './txn-run.svelte.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   run: TxnRun;
-  client: ContractClient;
-  clusterId: string;
 }
 
 const { run, client, clusterId }: Props = $props();

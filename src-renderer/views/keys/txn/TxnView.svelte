@@ -1,6 +1,6 @@
 <script lang="ts">
 import { onMount, tick } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
 import KubernetesWriteWarning from '#components/kubernetes/KubernetesWriteWarning.svelte';
@@ -17,9 +17,7 @@ import { type Branch, type Kind, TxnDraft } from './txn-draft.svelte.ts';
 import type { RecentTxns } from './txn-recent.svelte.ts';
 import { TxnRun } from './txn-run.svelte.ts';
 
-interface Props {
-  client: ContractClient;
-  clusterId: string;
+interface Props extends ClusterAccess {
   recent: RecentTxns;
   draft: TxnDraft;
   clientSettings: ClientSettings;

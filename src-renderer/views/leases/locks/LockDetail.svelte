@@ -20,6 +20,7 @@ interface Props {
   /** The time left on the holder's lease; null without a lease and in a snapshot, and negative if overdue. */
   leftMs: number | null;
   state: ShownState;
+  /** Null if leases cannot be revoked on this cluster. */
   onrevoke: ((lease: string, lock: LockItem) => void) | null;
   onlease: (lease: string) => void;
   /** Describes the holders of a lease, next to the button that releases it. */

@@ -1,5 +1,5 @@
 <script lang="ts">
-import type { Snippet } from 'svelte';
+import type { ComponentProps } from 'svelte';
 import { errorText } from '#api/client.ts';
 import CommandLine from '#components/commands/CommandLine.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -14,19 +14,15 @@ import { joinSentences } from '#lib/format.ts';
 import ListSearch from '../ListSearch.svelte';
 import LockDetail from './LockDetail.svelte';
 import LockList from './LockList.svelte';
-import type { LockItem, LocksModel } from './locks-model.svelte.ts';
+import type { LocksModel } from './locks-model.svelte.ts';
 import { locksMessages } from './messages.ts';
 import PossibleLocks from './PossibleLocks.svelte';
 
-interface Props {
+interface Props
+  extends Pick<ComponentProps<typeof LockDetail>, 'onrevoke' | 'onlease' | 'holders'> {
   model: LocksModel;
   cluster: ClusterSummary;
   search?: HTMLInputElement | undefined;
-  /** Null if leases cannot be revoked on this cluster. */
-  onrevoke: ((lease: string, lock: LockItem) => void) | null;
-  onlease: (lease: string) => void;
-  /** Describes the holders of a lease, next to the button that releases it. */
-  holders?: Snippet<[lease: string]> | undefined;
 }
 
 let { model, cluster, search = $bindable(), onrevoke, onlease, holders }: Props = $props();

@@ -1,31 +1,25 @@
 <script lang="ts">
+import type { ComponentProps } from 'svelte';
 import { errorText } from '#api/client.ts';
 import { divergenceOf } from '#common/members/divergence.ts';
 import Button from '#components/controls/Button.svelte';
 import Notice from '#components/Notice.svelte';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
-import type { ClusterOverview } from '#contract/overview/overview.ts';
 import type { ShellText } from '#lib/code/command.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { poll } from '#lib/poll.ts';
-import type { NodeActions } from '../node-actions.svelte.ts';
 import ChangeDialog from './ChangeDialog.svelte';
 import MembersTable from './MembersTable.svelte';
-import type { MembersModel, Proposal } from './members-model.svelte.ts';
+import type { Proposal } from './members-model.svelte.ts';
 import { membersMessages } from './messages.ts';
 import { membershipKey, rowsOf } from './rows.ts';
 import StartMemberDialog from './StartMemberDialog.svelte';
 import { membersSummary } from './summary.ts';
 import Topology from './Topology.svelte';
 
-interface Props {
+interface Props extends Omit<ComponentProps<typeof MembersTable>, 'rows' | 'isReadOnly'> {
   cluster: ClusterSummary;
-  overview: ClusterOverview;
-  actions: NodeActions;
-  model: MembersModel;
-  /** The reason why membership changes are disabled, if they are. */
-  refusal: string | null;
 }
 
 const { cluster, overview, actions, model, refusal }: Props = $props();

@@ -6,22 +6,19 @@ export type VerifiedBackup = BackupContents & { path: string };
 </script>
 
 <script lang="ts">
+import type { ClusterProps } from '#lib/view.ts';
 import { onMount, untrack } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
 import CallError from '#components/CallError.svelte';
 import Button from '#components/controls/Button.svelte';
 import TextField from '#components/controls/TextField.svelte';
 import Notice from '#components/Notice.svelte';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { displayText } from '#lib/bytes.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { otherOrigin } from '#lib/snapshot-origin.ts';
 import { backupMessages } from './messages.ts';
 
-interface Props {
-  client: ContractClient;
-  cluster: ClusterSummary;
+interface Props extends ClusterProps {
   /** The path that the field starts with. A backup that is made meanwhile must not replace it. */
   proposed: string;
   /** Null unless the file in the field has been verified. */

@@ -2,7 +2,6 @@
 <script lang="ts">
 import { onMount } from 'svelte';
 import { Call } from '#api/call.svelte.ts';
-import type { ContractClient } from '#api/client.ts';
 import CallError from '#components/CallError.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
 import Button from '#components/controls/Button.svelte';
@@ -11,12 +10,12 @@ import SnapshotStatus from '#components/snapshots/SnapshotStatus.svelte';
 import type { SnapshotRun } from '#components/snapshots/snapshot-run.svelte.ts';
 import type { BackupStatus } from '#contract/backups/backups.ts';
 import { can } from '#contract/clusters/capabilities.ts';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ShellText } from '#lib/code/command.ts';
 import { usePalette } from '#lib/commands.ts';
 import { useApp, useMessages } from '#lib/context.ts';
 import { formatBytes, formatDuration } from '#lib/format.ts';
 import { poll } from '#lib/poll.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import { useKept, useKeptState } from '#lib/workspace/view-state.svelte.ts';
 import { isAbsoluteOn } from './commands.ts';
 import { backupMessages } from './messages.ts';
@@ -28,9 +27,7 @@ import ScheduleDialog from './ScheduleDialog.svelte';
 const POLL_MS = 5_000;
 const DEFAULT_KEEP = 7;
 
-interface Props {
-  cluster: ClusterSummary;
-  client: ContractClient;
+interface Props extends ClusterProps {
   snapshot: SnapshotRun;
   /** Saves a snapshot with etcdctl. */
   command: ShellText;

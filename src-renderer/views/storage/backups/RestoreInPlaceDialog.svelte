@@ -1,19 +1,16 @@
 <script lang="ts">
-import { type ContractClient } from '#api/client.ts';
 import CommandLine from '#components/commands/CommandLine.svelte';
 import Button from '#components/controls/Button.svelte';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import Dialog from '#components/overlays/Dialog.svelte';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { inShell } from '#lib/code/command.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import BackupFile, { type VerifiedBackup } from './BackupFile.svelte';
 import { restoreCommands } from './commands.ts';
 import { backupMessages } from './messages.ts';
 
-interface Props {
-  client: ContractClient;
-  cluster: ClusterSummary;
+interface Props extends ClusterProps {
   /** The path of the last backup, or '' if there is none. */
   proposed: string;
   onclose: () => void;

@@ -1,17 +1,14 @@
 <!-- Restores a backup into a local cluster, by resetting the cluster from the file. -->
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
 import Checkbox from '#components/controls/Checkbox.svelte';
 import FormDialog from '#components/overlays/FormDialog.svelte';
-import type { ClusterSummary } from '#contract/clusters/summary.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { joinSentences } from '#lib/format.ts';
+import type { ClusterProps } from '#lib/view.ts';
 import BackupFile, { type VerifiedBackup } from './BackupFile.svelte';
 import { backupMessages } from './messages.ts';
 
-interface Props {
-  client: ContractClient;
-  cluster: ClusterSummary;
+interface Props extends ClusterProps {
   /** The path of the last backup, or '' if there is none. */
   proposed: string;
   onclose: () => void;

@@ -1,5 +1,5 @@
 <script lang="ts">
-import { untrack } from 'svelte';
+import { type ComponentProps, untrack } from 'svelte';
 import { ContractCallError, errorText, localize } from '#api/client.ts';
 import { needsOnlyDefragmentation } from '#common/storage/reclaim.ts';
 import CallError from '#components/CallError.svelte';
@@ -11,9 +11,6 @@ import Notice from '#components/Notice.svelte';
 import WriteDialog from '#components/overlays/WriteDialog.svelte';
 import type { ClientSettings, ClusterSummary } from '#contract/clusters/summary.ts';
 import type { ReclaimPlan } from '#contract/storage/reclaim.ts';
-import type { RevisionAt } from '#contract/storage/storage.ts';
-import type { UsageReport } from '#contract/storage/usage.ts';
-import type { StorageView } from '#contract/storage/view.ts';
 import type { ShellText } from '#lib/code/command.ts';
 import { useApp, useMessages, useT } from '#lib/context.ts';
 import { formatBytes, joinSentences } from '#lib/format.ts';
@@ -26,14 +23,10 @@ import ReclaimSteps from './ReclaimSteps.svelte';
 import type { ReclaimRun } from './reclaim-run.svelte.ts';
 import { resultOf } from './steps.ts';
 
-interface Props {
-  run: ReclaimRun;
+interface Props extends Omit<ComponentProps<typeof ReclaimLoss>, 'plan'> {
   cluster: ClusterSummary;
-  view: StorageView;
   clientSettings: ClientSettings;
   defragCommands: readonly ShellText[];
-  timeline: readonly RevisionAt[];
-  summary: UsageReport | null;
   /** Receives the result as text, or null after a failure. The dialog may be closed by then. */
   onend: (result: string | null) => void;
   onclose: () => void;

@@ -1,5 +1,5 @@
 <script lang="ts">
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import { toDeletion } from '#common/leases/deleted-leases.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
 import ValueChange from '#components/changes/ValueChange.svelte';
@@ -12,10 +12,8 @@ import { formatClockMs, formatInteger } from '#lib/format.ts';
 import { watchMessages } from '../messages.ts';
 import { kindOf, type LogEvent } from './event-log.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   event: LogEvent;
-  client: ContractClient;
-  clusterId: string;
   /** The keys of the rendered rows, in display form. */
   visible: readonly string[];
 }

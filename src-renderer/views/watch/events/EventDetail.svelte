@@ -1,6 +1,6 @@
 <script lang="ts">
 import type { Snippet } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import { toDeletion } from '#common/leases/deleted-leases.ts';
 import ChangeKind from '#components/changes/ChangeKind.svelte';
 import CommandButton from '#components/commands/CommandButton.svelte';
@@ -23,10 +23,8 @@ import { formatBytes, formatClockMs, formatZone } from '#lib/format.ts';
 import { watchMessages } from '../messages.ts';
 import { kindOf, type LogEvent } from './event-log.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   event: LogEvent;
-  client: ContractClient;
-  clusterId: string;
   clientSettings: ClientSettings;
   onclose: () => void;
   /** Further buttons of the header. */

@@ -1,7 +1,7 @@
 <!-- The events of a watch, and the details of the selected one. -->
 <script lang="ts">
 import type { Snippet } from 'svelte';
-import type { ContractClient } from '#api/client.ts';
+import type { ClusterAccess } from '#api/client.ts';
 import ColumnHead from '#components/lists/ColumnHead.svelte';
 import HideButton from '#components/lists/HideButton.svelte';
 import StreamList from '#components/lists/StreamList.svelte';
@@ -21,10 +21,8 @@ import type { LogEvent } from './event-log.ts';
 import GapCell from './GapCell.svelte';
 import { gapOf } from './gap.ts';
 
-interface Props {
+interface Props extends ClusterAccess {
   session: WatchSession;
-  client: ContractClient;
-  clusterId: string;
   clientSettings: ClientSettings;
   empty: Snippet;
   onhide: (one: Hidden) => void;

@@ -1,6 +1,5 @@
 import { Call } from '#api/call.svelte.ts';
-import type { IconName } from '#components/icons.ts';
-import { ICONS } from '#components/icons.ts';
+import { ICONS, type IconName } from '#components/icons.ts';
 import { MANUAL_PATH } from '#contract/app/shared.ts';
 import { can } from '#contract/clusters/capabilities.ts';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';

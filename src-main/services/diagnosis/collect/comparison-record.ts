@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import { writeFileAtomic } from '#base/fs/atomic-file.ts';
 import { cleanUp } from '#base/fs/clean-up.ts';
+import { orElse } from '#base/or-else.ts';
 import { Sequencer } from '#base/sequencer.ts';
 import { suspectsOf } from '../rules/diverged.ts';
 import type { Comparison, MemberSnapshot } from '../rules/observations.ts';
@@ -59,12 +60,9 @@ export class ComparisonRecord {
   }
 
   #read(): Comparison | null {
-    if (this.#file === undefined) return null;
-    try {
-      return stored.parse(JSON.parse(readFileSync(this.#file, 'utf8')));
-    } catch {
-      // Without a record the check counts as skipped, never as passed.
-      return null;
-    }
+    const file = this.#file;
+    if (file === undefined) return null;
+    // Without a record the check counts as skipped, never as passed.
+    return orElse(() => stored.parse(JSON.parse(readFileSync(file, 'utf8'))), null);
   }
 }

@@ -1,6 +1,7 @@
 /** Chooses one connection among the sources in a text, and turns its settings into values for the form. */
 
 import { parseDurationMs } from '#base/duration.ts';
+import { orElse } from '#base/or-else.ts';
 import { hasWrongPort, isEndpoint } from '#contract/clusters/address.ts';
 import { splitAddresses } from '../addresses.ts';
 import { UNKNOWN } from './dialects.ts';
@@ -103,11 +104,7 @@ function splitUser(text: string): string[] {
 }
 
 function percentDecode(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return UNKNOWN;
-  }
+  return orElse(() => decodeURIComponent(text), UNKNOWN);
 }
 
 /** Converts a duration such as "5s" or "1m30s" to whole seconds. Less than a second, or other text, leaves the default. */

@@ -1,3 +1,4 @@
+import { orElse } from '#base/or-else.ts';
 import { BrowserDraftClaims } from '../detail/drafts/draft-claims.ts';
 import { DraftJournal, type TextStore } from '../detail/drafts/draft-journal.ts';
 import {
@@ -55,9 +56,5 @@ export class StoredDrafts {
 
 /** Returns localStorage, or null if the browser denies access to it. */
 function browserStorage(): TextStore | null {
-  try {
-    return localStorage;
-  } catch {
-    return null;
-  }
+  return orElse(() => localStorage, null);
 }

@@ -48,7 +48,8 @@ export async function recover(
   const list = new List(page, drill, log);
   const { row, hadNetChanges } = await list.findAccident();
   const opened = await list.open(row);
-  if (drill.comparesFirst && (await id('history-more').isVisible())) {
+  // The menu of a folded row only reverts its folder.
+  if (drill.comparesFirst && opened.run === undefined && (await id('history-more').isVisible())) {
     await id('history-more').click();
     await id('menu-compare-since').click();
     await expect(id('compare-row').first(), 'Compare lists the accident').toBeVisible();

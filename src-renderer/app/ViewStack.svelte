@@ -1,6 +1,8 @@
 <!-- Shows the route's view of one cluster. Keys stays mounted behind the other views, so that a return needs no new layout. -->
 <script lang="ts">
+import { flushSync } from 'svelte';
 import type { ClusterSummary } from '#contract/clusters/summary.ts';
+import { afterFrame } from '#lib/after-frame.ts';
 import type { ViewParams } from '#lib/view.ts';
 import { identityOf } from '#lib/workspace/last-content.svelte.ts';
 import type { AppState } from './app-state.svelte.ts';
@@ -26,14 +28,37 @@ const isKeysMounted = $derived.by(() => {
   else if (keysIdentity !== identity) keysIdentity = null;
   return keysIdentity !== null;
 });
+
+/** The route that hidden Keys shows, as JSON. A return to that route is drawn first, and activates the view afterwards. */
+let hiddenRoute = $state<string | null>(null);
+const isKeysActive = $derived(isKeysShown && JSON.stringify(params) !== hiddenRoute);
+
+$effect.pre(() => {
+  if (isKeysActive) activate();
+  else if (isKeysShown) return afterFrame(activate);
+  else if (cluster === null || !isKeysMounted) hiddenRoute = null;
+  else hiddenRoute = JSON.stringify(app.router.paramsOf(cluster.id, 'keys'));
+  return undefined;
+});
+
+function activate(): void {
+  hiddenRoute = null;
+}
+
+/** An input that follows a return immediately must find the view's shortcuts. */
+function oninput(): void {
+  if (isKeysShown && !isKeysActive) flushSync(activate);
+}
 </script>
+
+<svelte:window onkeydowncapture={oninput} onpointerdowncapture={oninput} />
 
 {#if !isKeysShown}
   {#key view}<ViewHost {app} {cluster} {view} {params} isShown />{/key}
 {/if}
 {#if isKeysMounted}
   <div class="kept" hidden={!isKeysShown}>
-    <ViewHost {app} {cluster} view="keys" {params} isShown={isKeysShown} />
+    <ViewHost {app} {cluster} view="keys" {params} isShown={isKeysActive} />
   </div>
 {/if}
 

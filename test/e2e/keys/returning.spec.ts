@@ -97,6 +97,36 @@ test('hidden Keys has no streams, commands or revealed values, and is current on
   await expect(id('draft-input')).toHaveCount(0);
 });
 
+test('a return takes a shortcut and a link before its first frame', async ({
+  page,
+  etcd3: client,
+}) => {
+  await client.put('first').value('1');
+  await client.put('second').value('2');
+  await goTo(page, 'keys');
+  await row(page, 'first').click();
+  await expect(page).toHaveURL(/key=first$/);
+  const id = (testid: string) => page.getByTestId(testid);
+
+  await goTo(page, 'leases');
+  await page.evaluate(() => {
+    window.requestAnimationFrame = () => 0;
+  });
+  await page.keyboard.press('ControlOrMeta+2');
+  await expect(page).toHaveURL(/key=first$/);
+  await expect(id('leases-view')).toHaveCount(0);
+  await page.keyboard.press('/');
+  await expect(id('keys-search')).toBeFocused();
+
+  await page.goBack();
+  await expect(id('leases-view')).toHaveCount(1);
+  await page.evaluate(() => {
+    location.hash = location.hash.replace('leases', 'keys?key=second');
+  });
+  await expect(id('key-name')).toHaveText('second');
+  await page.reload();
+});
+
 test('hidden Keys leaves the focus and the keyboard to the shown view', async ({
   page,
   etcd3: client,

@@ -20,7 +20,7 @@ export interface ViewProps extends ClusterProps {
 
 /** The sentence in a view's header. */
 export interface Sentence {
-  /** The answer, which has the colour of `tone`. */
+  /** The main statement, which has the colour of `tone`. */
   lead: string;
   rest: string;
   tone: 'plain' | 'warn' | 'danger';

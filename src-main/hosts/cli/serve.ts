@@ -30,7 +30,7 @@ export async function runServe(options: ServeOptions, output: Output): Promise<n
   using shutdown = scoped(new Shutdown());
   const host = await startOrFind(options, shutdown, output);
   if (typeof host === 'number') return host;
-  // Without the token in this address, nobody could use the app.
+  // The user needs the token in this address to use the app.
   await output.write(`Raftdeck is at ${host.url}\n`).catch(async (error: unknown) => {
     await host.close();
     throw error;

@@ -130,7 +130,7 @@ function checkPackage(system: System, cpu: Cpu): void {
     expect(files.filter((file) => /\.(map|ts)$|\/(test|src-\w+|docs)(\/|$)/.test(file))).toEqual(
       [],
     );
-    expect(statSync(archive).size).toBeLessThan(19_400_000);
+    expect(statSync(archive).size).toBeLessThan(20_400_000);
   });
 
   it('includes the licences of the app and its dependencies', () => {

@@ -96,8 +96,8 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
     edits: [
       {
         file: 'src-main/node/server/group/snapshots.ts',
-        find: '      return startNow(this.#store.exportSnapshot());\n',
-        replace: `      const store = this.#store;
+        find: '      return startNow(this.#deps.store.exportSnapshot());\n',
+        replace: `      const store = this.#deps.store;
       return (async function* late() {
         yield* store.exportSnapshot();
       })();

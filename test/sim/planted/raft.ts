@@ -180,7 +180,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       // Otherwise the receiver would discard the snapshot's data.
       {
         file: 'src-main/node/server/group/snapshots.ts',
-        find: '        if (meta.index <= this.#state.appliedIndex) settle();\n',
+        find: '        if (meta.index <= this.#deps.state.appliedIndex) settle();\n',
         replace: '',
       },
     ],

@@ -32,9 +32,13 @@ const SECTION_ENDS = [...'dgjmpsv'].map((letter) => Buffer.from(`/${letter}`));
 /** Sends one request of the search, and may delay it. */
 export type Pacer = (send: () => Promise<RangeResponse>) => Promise<RangeResponse>;
 
+type Read = (request: Partial<RangeRequest>) => Promise<RangeResponse>;
+
 interface SearchOptions {
   pace?: Pacer;
   isLarge?: boolean;
+  /** The search ends once it has found this many stores. */
+  limit?: number;
   /** Starts from the user's role, so that a repeated search does not repeat a denied request. */
   wasDenied?: boolean;
   onDenied?(): void;
@@ -45,12 +49,12 @@ export async function findPrefixes(
   etcd: EtcdConnection,
   access: UserAccess,
   signal: AbortSignal,
-  { pace = (send) => send(), isLarge = false, wasDenied, onDenied }: SearchOptions = {},
+  options: SearchOptions = {},
 ): Promise<string[]> {
-  const options = { signal, requireLeader: false };
-  const read = (request: Partial<RangeRequest>) =>
-    pace(() => etcd.range({ ...request, serializable: true }, options));
-  const search = new Search(read, isLarge);
+  const { pace = (send) => send(), isLarge = false, limit = Infinity, wasDenied } = options;
+  const read: Read = (request) =>
+    pace(() => etcd.range({ ...request, serializable: true }, { signal, requireLeader: false }));
+  const search = new Search(read, isLarge, limit);
   // The default prefix comes first, so that other folders cannot use up the limits.
   const searchAll = async (ranges: readonly KeyRange[]): Promise<void> => {
     for (const first of isLarge ? [DEFAULT_NAMESPACES, DEFAULT_STORE] : [DEFAULT_STORE]) {
@@ -64,7 +68,7 @@ export async function findPrefixes(
     await searchAll(known ? within(ANY_STORE, known.keys.readSpans) : [ANY_STORE]);
   } catch (error) {
     if (!hasCode(error, 'PermissionDenied')) throw error;
-    onDenied?.();
+    options.onDenied?.();
     const principal = knownOrThrow(await access.fresh());
     if (principal?.kind === 'restricted')
       await searchAll(within(ANY_STORE, principal.keys.readSpans));
@@ -74,22 +78,24 @@ export async function findPrefixes(
 
 class Search {
   readonly prefixes: string[] = [];
-  readonly #read: (request: Partial<RangeRequest>) => Promise<RangeResponse>;
+  readonly #read: Read;
+  readonly #limit: number;
   /** Folders of which one value has been read. */
   readonly #checked = new Set<string>();
   #pages = 0;
   #countedKeys = 0;
   #isLarge: boolean;
 
-  constructor(read: (request: Partial<RangeRequest>) => Promise<RangeResponse>, isLarge: boolean) {
+  constructor(read: Read, isLarge: boolean, limit: number) {
     this.#read = read;
+    this.#limit = limit;
     this.#isLarge = isLarge;
   }
 
   async walk({ key, end }: KeyRange): Promise<void> {
     const misses = new Map<string, number>();
     let from = key;
-    while (compareBytes(from, end) < 0) {
+    while (compareBytes(from, end) < 0 && this.prefixes.length < this.#limit) {
       if (this.#pages >= MAX_PAGES || this.#countedKeys >= MAX_COUNTED_KEYS) return;
       const known = this.#storeOf(from);
       if (known !== undefined) {
@@ -166,12 +172,16 @@ function folderOf(key: Buffer, depth: number): Buffer | null {
   return slash === -1 ? null : key.subarray(0, slash + 1);
 }
 
-/** Like findPrefixes, for a connection test: a search that fails or takes too long finds nothing. */
+/**
+ * Like findPrefixes, for a connection test: a search that fails or takes too long finds nothing. It ends at the first
+ * store, so that a timeout in the remaining folders cannot discard that result.
+ */
 export async function isKubernetesStore(
   etcd: EtcdConnection,
   access: UserAccess,
   timeoutMs: number,
 ): Promise<boolean> {
-  const prefixes = await findPrefixes(etcd, access, AbortSignal.timeout(timeoutMs)).catch(() => []);
+  const signal = AbortSignal.timeout(timeoutMs);
+  const prefixes = await findPrefixes(etcd, access, signal, { limit: 1 }).catch(() => []);
   return prefixes.length > 0;
 }

@@ -21,7 +21,7 @@ import { storedObjects } from '../kubernetes-codec/testing/stored-objects.ts';
 import type { ClusterMonitor } from '../overview/cluster-monitor.ts';
 import { inParallel } from '../shared/parallel.ts';
 import { text } from '../testing/client.ts';
-import { findPrefixes, type Pacer } from './find-store.ts';
+import { findPrefixes, isKubernetesStore, type Pacer } from './find-store.ts';
 import { StoreFinder } from './store-finder.ts';
 import { fillStore, storedValue } from './testing/fill-store.ts';
 
@@ -82,6 +82,19 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
       );
     },
   );
+
+  it('is recognised by a connection test, although the other folders cannot be searched in time', async () => {
+    await fillStore(servers.etcd);
+    const send = servers.etcd.range.bind(servers.etcd);
+    using _range = vi
+      .spyOn(servers.etcd, 'range')
+      .mockImplementation((request, options) =>
+        String(request.key).startsWith('/registry/')
+          ? send(request, options)
+          : Promise.reject(new DOMException('The search took too long', 'TimeoutError')),
+      );
+    expect(await isKubernetesStore(servers.etcd, anonymous(), 60_000)).toBe(true);
+  });
 
   it('is found in a large database without a count of its keys', async () => {
     await fillStore(servers.etcd);

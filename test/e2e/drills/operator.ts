@@ -30,6 +30,8 @@ interface ListedRow {
 }
 
 const MAX_STEPS = 60;
+/** A list or a preview may replay the whole history, which takes etcd about eight seconds for the busy one on an idle machine. */
+const REPLAY = { timeout: 120_000 };
 
 export async function recover(
   page: Page,
@@ -69,7 +71,7 @@ async function revert(
 ): Promise<Pick<Report, 'missing' | 'hadNeighbours' | 'seesDeletions'>> {
   const id = (name: string) => page.getByTestId(name);
   await id('history-revert').click();
-  await expect(id('revert-form')).toHaveAttribute('data-phase', 'checked');
+  await expect(id('revert-form')).toHaveAttribute('data-phase', 'checked', REPLAY);
   await expect(id('revert-counting')).toHaveCount(0);
   await expect(id('revert-neighbours-unknown')).toHaveCount(0);
   // A random selection may span unlisted writes. The rows of an accident must need no such confirmation.
@@ -118,7 +120,7 @@ class List {
       await id('view-updating').waitFor({ state: 'detached' });
       await expect(
         page.locator('[data-testid=history-older][aria-busy=true], [data-testid=history-stop]'),
-      ).toHaveCount(0, { timeout: 120_000 });
+      ).toHaveCount(0, REPLAY);
       await expect(id('history-failed')).toHaveCount(0);
       hadNetChanges ||= await id('history-net').isVisible();
       const reach = /Revision ([\d,]+) and earlier have not/.exec(

@@ -95,7 +95,7 @@ class Search {
   async walk({ key, end }: KeyRange): Promise<void> {
     const misses = new Map<string, number>();
     let from = key;
-    while (compareBytes(from, end) < 0 && this.prefixes.length < this.#limit) {
+    while (compareBytes(from, end) < 0 && !this.#hasEnough) {
       if (this.#pages >= MAX_PAGES || this.#countedKeys >= MAX_COUNTED_KEYS) return;
       const known = this.#storeOf(from);
       if (known !== undefined) {
@@ -107,7 +107,7 @@ class Search {
       this.#isLarge ||= page.count > MANY_KEYS;
       if (page.more || rangeEnd === end) this.#pages++;
       this.#countedKeys += page.count;
-      for (const row of page.kvs) await this.#check(row.key);
+      for (const row of page.kvs) if (!this.#hasEnough) await this.#check(row.key);
       const last = page.kvs.at(-1)?.key;
       if (last === undefined || !page.more) {
         from = rangeEnd;
@@ -125,6 +125,10 @@ class Search {
       const first = isGivenUp ? prefixEnd(last.subarray(0, 2)) : successor(last);
       from = skipped === null ? first : prefixEnd(skipped);
     }
+  }
+
+  get #hasEnough(): boolean {
+    return this.prefixes.length >= this.#limit;
   }
 
   /** A section also ends before a store that has been found. */

@@ -83,18 +83,21 @@ describe.skipIf(!hasEtcd)('a Kubernetes store', () => {
     },
   );
 
-  it('is recognised by a connection test, although the other folders cannot be searched in time', async () => {
-    await fillStore(servers.etcd);
-    const send = servers.etcd.range.bind(servers.etcd);
-    using _range = vi
-      .spyOn(servers.etcd, 'range')
-      .mockImplementation((request, options) =>
-        String(request.key).startsWith('/registry/')
-          ? send(request, options)
-          : Promise.reject(new DOMException('The search took too long', 'TimeoutError')),
-      );
-    expect(await isKubernetesStore(servers.etcd, anonymous(), 60_000)).toBe(true);
-  });
+  it.each(['/registry/', '/k8s/'])(
+    'is recognised below %s by a connection test whose later requests would time out',
+    async (store) => {
+      await put(SETTINGS.replace('/registry/', store), storedValue(SETTINGS));
+      await put('/other/configmaps/shop/web', 'x');
+      const send = servers.etcd.range.bind(servers.etcd);
+      let hasReadObject = false;
+      using _range = vi.spyOn(servers.etcd, 'range').mockImplementation((request, options) => {
+        if (hasReadObject) return Promise.reject(new DOMException('Too slow', 'TimeoutError'));
+        hasReadObject = !request.keysOnly;
+        return send(request, options);
+      });
+      expect(await isKubernetesStore(servers.etcd, anonymous(), 60_000)).toBe(true);
+    },
+  );
 
   it('is found in a large database without a count of its keys', async () => {
     await fillStore(servers.etcd);

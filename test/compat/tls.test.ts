@@ -180,7 +180,9 @@ describe('members with peer TLS', () => {
   it('let a restarted member rejoin after all certificates and the CA are replaced', async () => {
     const last = cluster.at(2);
     await last.kill();
-    await cluster.at(0).client.put('while', 'away');
+    // The killed member may have been the leader, and a write that is forwarded to it times out.
+    const leader = await cluster.leader(cluster.members.slice(0, 2));
+    await leader.client.put('while', 'away');
     // Switches to a new CA, which a process that read its files only once would not trust.
     const made = () => makeCertificate({ ...LOCAL, issuer: untrusted });
     certFlags('peer-', made(), 'shared-');

@@ -181,7 +181,7 @@ describe('members with peer TLS', () => {
     const last = cluster.at(2);
     await last.kill();
     // The killed member may have been the leader, and a write that is forwarded to it times out.
-    const leader = await cluster.leader(cluster.members.slice(0, 2));
+    const leader = await cluster.leader(cluster.others(last));
     await leader.client.put('while', 'away');
     // Switches to a new CA, which a process that read its files only once would not trust.
     const made = () => makeCertificate({ ...LOCAL, issuer: untrusted });
